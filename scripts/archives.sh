@@ -65,7 +65,7 @@ etcd_programs() {
   elif [ -x "$KUBEWRIGHT_ETCD/etcd" ] && [ -x "$KUBEWRIGHT_ETCD/etcdctl" ]; then
     realpath "$KUBEWRIGHT_ETCD"
   else
-    echo "${0##*/}: '$KUBEWRIGHT_ETCD' lacks etcd or etcdctl: name the folder of an unpacked release of etcd" >&2
+    echo "${0##*/}: '$KUBEWRIGHT_ETCD' lacks etcd or etcdctl: name the directory of an unpacked release of etcd" >&2
     return 64
   fi
 }

@@ -1,7 +1,7 @@
 #!/bin/sh
 # SPDX-License-Identifier: Apache-2.0
 # Installs Kubewright @VERSION@ on Linux or macOS, if the download has the checksum that is written below.
-# Usage: sh install.sh [FOLDER]; the default is /usr/local/bin.
+# Usage: sh install.sh [DIRECTORY]; the default is /usr/local/bin.
 
 # The shell runs nothing before it has read the closing brace, so a script that was cut off does nothing.
 {
@@ -13,7 +13,7 @@
     exit 1
   }
 
-  case $folder in -*) fail "usage: sh install.sh [FOLDER]" ;; esac
+  case $folder in -*) fail "usage: sh install.sh [DIRECTORY]" ;; esac
   case $(uname -sm) in
     'Linux x86_64') platform=linux-amd64 wanted='@linux-amd64@' ;;
     'Linux aarch64') platform=linux-arm64 wanted='@linux-arm64@' ;;
@@ -29,7 +29,7 @@
 
   # Beside the binary, so that one rename replaces it.
   work=$(mkdir -p "$folder" && mktemp -d "$folder/.kubewright-XXXXXX") \
-    || fail "cannot write to '$folder'; use sudo, or name another folder"
+    || fail "cannot write to '$folder'; use sudo, or name another directory"
   trap 'rm -rf "$work"' EXIT
   trap 'exit 130' HUP INT TERM
 

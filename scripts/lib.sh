@@ -40,7 +40,7 @@ install_missing() {
   done
   [ -n "$missing" ] || return 0
   if ! command -v apt-get >/dev/null; then
-    echo "this system has no apt-get: install what Debian has in these packages:$missing" >&2
+    echo "this system has no apt-get: install the equivalents of these Debian packages:$missing" >&2
     return 1
   fi
   say "installing packages:$missing"
@@ -224,7 +224,7 @@ with_release() (
 need_swift() {
   command -v swift >/dev/null 2>&1 && return 0
   echo "${0##*/}: Swift 6.2 or newer is needed: https://swift.org/install" >&2
-  [ -z "${SUDO_USER:-}" ] || echo "${0##*/}: sudo has a PATH of its own, so run it without sudo" >&2
+  [ -z "${SUDO_USER:-}" ] || echo "${0##*/}: sudo has its own PATH, so run it without sudo" >&2
   exit 1
 }
 

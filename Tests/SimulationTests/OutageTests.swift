@@ -46,8 +46,8 @@ import Testing
   private static let risky: [([Step], String)] = [
     ([.edit(.metrics(true)), .up], "cannot restart etcd on b, c without a"),
     ([.minor(31), .up], "cannot upgrade the cluster without a"),
-    ([.roles("d", all), .up], "cannot change the members of etcd without a"),
-    ([.roles("b", [.worker]), .up], "cannot change the members of etcd without a"),
+    ([.roles("d", all), .up], "cannot change the etcd members without a"),
+    ([.roles("b", [.worker]), .up], "cannot change the etcd members without a"),
     ([.powerOff("b"), .up], "`kubewright restore --from c`"),
     ([.replace("b"), .up], "cannot reach etcd's quorum without a"),
     ([run(.replaceAuthority(.etcd))], "cannot replace keys without a"),

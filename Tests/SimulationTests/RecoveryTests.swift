@@ -25,7 +25,7 @@ import Testing
     ([.minor(31), recover], "does not match this spec", [.minor(30)]),
     ([.edit(.taints(["d"])), recover], "update node/d", [.succeeds(.up)]),
     ([.roles("c", []), recover], "members that are not in the spec", [.roles("c", all)]),
-    ([.roles("d", []), recover], "would lose the API", [.roles("d", [.worker])]),
+    ([.roles("d", []), recover], "would lose API access", [.roles("d", [.worker])]),
     ([.powerOff("a"), .powerOff("b"), recover], "cannot reach etcd's quorum", [.powerOn("a")]),
     ([.run(.recover, killedAfter: 2), .up], "is unfinished", []),
     ([recover, .loseFolder, .run(.replaceTokenKey, killedAfter: nil)], "state pull", []),

@@ -155,7 +155,7 @@ import Values
     ),
     Story(
       "the only control plane that stays was away while the key for tokens was replaced",
-      "if the host was away while you replaced the key",
+      "if the host was offline while you replaced the key",
       [
         .roles("a", all), .roles("b", [.controlPlane, .worker]), .up, .roles("b", []),
         .powerOff("b"), .up, .run(.replaceTokenKey, killedAfter: nil), .powerOn("b"),
@@ -228,7 +228,7 @@ import Values
     ),
     Story(
       "a worker without power misses the new CA",
-      "would lose the API",
+      "would lose API access",
       three + workers + [.powerOff("d"), .run(.replaceAuthority(.cluster), killedAfter: nil)]
     ),
     Story(
@@ -356,7 +356,7 @@ import Values
     ),
     Story(
       "after up has finished a restore, a member loses its disk",
-      "has no data of etcd",
+      "has no etcd data",
       [
         .roles("b", all), .roles("c", all), .up, .run(.saveSnapshots, killedAfter: nil),
         .roles("a", [.etcd, .worker]), .run(.restoreFrom("b", snapshot: true), killedAfter: 14),
@@ -448,7 +448,7 @@ import Values
     ),
     Story(
       "a CA is replaced while nodes work that a restore has forgotten",
-      "these nodes would lose the API with the old CA: d, e",
+      "these nodes would lose API access with the old CA: d, e",
       three + workers + [
         .run(.replaceAuthority(.cluster), killedAfter: 10), .roles("d", []), .roles("e", []),
         .run(.restoreFrom("c", snapshot: false), killedAfter: nil),

@@ -47,7 +47,7 @@ struct SOPS {
     guard let program = places.first(where: { PathKind(at: $0) == .file && access($0, X_OK) == 0 })
     else {
       throw failure(
-        "it is encrypted with SOPS, and the program sops is not in PATH",
+        "it is encrypted with SOPS, and sops is not in PATH",
         remedy: "install sops: https://getsops.io"
       )
     }

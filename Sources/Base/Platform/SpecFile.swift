@@ -34,7 +34,7 @@ package struct SpecFile: Sendable {
         .invalidInput,
         "cannot decrypt \(path)",
         why: "line \(line) has a value ENC[…] without the metadata of SOPS",
-        remedy: "restore the whole encrypted file; a value cannot be copied from one to another"
+        remedy: "restore the whole encrypted file; a value cannot be copied between files"
       )
     }
     self.stored = stored

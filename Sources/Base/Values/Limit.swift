@@ -35,8 +35,8 @@ package enum Limit: CaseIterable, Sendable {
     case .manifestValues: ("a file of manifests", .count(8_000_000, of: "keys and values"))
     case .anchors: ("a YAML document", .count(100_000, of: "anchors"))
     case .aliasedValues:
-      ("all that the aliases of a file repeat", .count(1_000_000, of: "keys and values"))
-    case .aliasedBytes: ("all that the aliases of a file repeat", .bytes(32 << 20))
+      ("the content that a file's aliases expand to", .count(1_000_000, of: "keys and values"))
+    case .aliasedBytes: ("the content that a file's aliases expand to", .bytes(32 << 20))
     }
   }
 

@@ -36,7 +36,7 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
       case .keepControlPlaneRole(let hosts):
         "let \(hosts.joined(separator: ", ")) keep the role control-plane"
       case .restoreFormerRoles: "restore the previous roles in the spec"
-      case .returnHosts: "put the hosts that held it back into the spec"
+      case .returnHosts: "put the hosts that held the data back into the spec"
       case .setRelease(let minor): "set kubernetes.version to a release of \(minor)"
       case .replaceAuthority(let name): "`kubewright certs rotate-ca \(name)`"
       }

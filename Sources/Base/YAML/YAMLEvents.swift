@@ -31,7 +31,7 @@ final class YAMLEvents {
     parser = .allocate(capacity: 1)
     parser.initialize(to: yaml_parser_t())
     guard yaml_parser_initialize(parser) == 1 else {
-      throw YAMLFault(at: text.start, "there is no memory to read it")
+      throw YAMLFault(at: text.start, "not enough memory to parse the file")
     }
     yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
     yaml_parser_set_input(
@@ -118,7 +118,7 @@ final class YAMLEvents {
   private var fault: YAMLFault {
     let failed = parser.pointee
     guard let problem = failed.problem.map({ String(cString: $0) }) else {
-      return YAMLFault(at: text.start, "there is no memory to read it")
+      return YAMLFault(at: text.start, "not enough memory to parse the file")
     }
     if failed.error == YAML_READER_ERROR {
       let character = StrayCharacter.name(UInt32(truncatingIfNeeded: failed.problem_value))

@@ -99,7 +99,8 @@ package struct EncryptedFile: Sendable {
       }
       guard let fileKey = opened else {
         let hint =
-          passphrase.reveal().last == UInt8(ascii: " ") ? "it ends with a space, which counts" : nil
+          passphrase.reveal().last == UInt8(ascii: " ")
+          ? "it ends with a space, which is part of the passphrase" : nil
         throw Failure(.invalidInput, "the passphrase is wrong", why: hint)
       }
       try input.seek(offset: Int64(header.size), from: .start)

@@ -28,7 +28,7 @@ package enum ChartDirectory {
       throw Failure(
         .invalidInput,
         "spec.charts names \(path), which has no Chart.yaml",
-        remedy: "name the directory of a chart; plain objects belong into spec.manifests"
+        remedy: "name the directory of a chart; plain objects belong in spec.manifests"
       )
     }
     let names = try files(in: path).filter { !"/\($0)".contains("/.") }

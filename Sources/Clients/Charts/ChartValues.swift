@@ -46,7 +46,7 @@ struct ChartValues: Sendable {
   /// Returns the values of a file.
   /// - Throws: `Failure` (`invalidInput`) with the position of the mistake.
   func read(_ path: String) throws -> ValuesFile {
-    let remedy = "correct its path in spec.charts; a relative path starts at the spec's directory"
+    let remedy = "correct its path in spec.charts; paths are relative to the spec's directory"
     let file = try SpecFile(path, limit: .manifest, what: "values file", remedy: remedy)
     let values = try parse(file.text(), file: path, isSecret: file.isEncrypted)
     guard file.isEncrypted else { return ValuesFile(values) }

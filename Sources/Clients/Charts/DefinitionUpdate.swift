@@ -138,10 +138,10 @@ extension DefinitionUpdate {
         faults.append(
           Failure(
             .invalidInput,
-            "the chart \(chart.name) may downgrade the definition \(object.name)",
+            "the chart \(chart.name) may downgrade the CRD \(object.name)",
             why: "\(why), which existing objects would lose",
             remedy: "for an upgrade, set `crds: force` in the chart's entry for one run; "
-              + "to keep the cluster's definitions, set `crds: skip`"
+              + "to keep the cluster's CRDs, set `crds: skip`"
           )
         )
       case .keep(let why), .undecided(let why): kept.append("\(object.name) (\(why))")
@@ -151,8 +151,8 @@ extension DefinitionUpdate {
     guard let first = kept.first else { return (selected, []) }
     let others = kept.count > 1 ? " and \(kept.count - 1) more" : ""
     let warning =
-      "the chart \(chart.name) does not downgrade the definition \(first)\(others); "
-      + "to apply its definitions anyway, set `crds: force` in its entry"
+      "the chart \(chart.name) does not downgrade the CRD \(first)\(others); "
+      + "to apply its CRDs anyway, set `crds: force` in its entry"
     return (selected, [warning])
   }
 }

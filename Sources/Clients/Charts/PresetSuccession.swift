@@ -143,7 +143,7 @@ struct PresetSuccession: Sendable {
       throw Failure(
         .preflight,
         "the preset would downgrade \(preset.title)",
-        why: "the cluster runs \(old), and the preset brings \(new)",
+        why: "the cluster runs \(old), and the preset installs \(new)",
         remedy: "use a newer Kubewright, or name the chart's version in spec.charts: "
           + "{name: \(release.name), version: VERSION}"
       )

@@ -41,7 +41,7 @@ extension EtcdAPI {
     guard problem == nil, size > 0 else {
       throw Failure(
         .step,
-        "etcd sends no complete snapshot",
+        "etcd sent an incomplete snapshot",
         why: problem.map { TerminalText.escape($0) }
       )
     }

@@ -49,7 +49,7 @@ package struct PodProblem: Sendable, Equatable {
         // Unknown, and CRI-O -1.
         guard end?["reason"]?.string != "Unknown", end?["exitCode"]?.integer != -1 else {
           kind = .creating
-          message = "its node has restarted and starts it again"
+          message = "its node has restarted and is restarting the pod"
           break
         }
         kind = .crash(container: container["name"]?.string ?? "")
@@ -76,7 +76,7 @@ package struct PodProblem: Sendable, Equatable {
     }
     if node != nil, !isCreated, status?["phase"]?.string == "Pending" {
       kind = .creating
-      message = "its containers are not there yet"
+      message = "its containers have not been created yet"
       return
     }
     let unready = containers.first { $0["state"]?["running"] != nil && $0["ready"]?.bool == false }

@@ -65,14 +65,14 @@ package struct IdentityFile: Sendable {
       return isPublic ? nil : ("it contains no key", "name the file that ssh-keygen wrote")
     }
     if isShared { return ("other users have access to it", "run: chmod 600 \(file)") }
-    guard text.contains("-----END ") else { return ("its end is missing", Self.copyAgain) }
+    guard text.contains("-----END ") else { return ("it is truncated", Self.copyAgain) }
     // The older formats are read by OpenSSL, which is more lenient.
     let (first, last) = ("-----BEGIN OPENSSH PRIVATE KEY-----", "-----END OPENSSH PRIVATE KEY-----")
     guard text.contains(first) else { return nil }
     if bytes.starts(with: [0xEF, 0xBB, 0xBF]) {
       return ("it begins with a byte order mark", "save it as UTF-8 without a byte order mark")
     }
-    if bytes.contains(0x0D) { return ("it has Windows line ends", "run: dos2unix \(file)") }
+    if bytes.contains(0x0D) { return ("it has Windows line endings", "run: dos2unix \(file)") }
     guard text.hasPrefix(first + "\n"), text.contains("\n" + last) else {
       return ("its lines are indented, joined, or have text around them", Self.copyAgain)
     }

@@ -37,7 +37,7 @@ struct RootScript: Sendable, Equatable {
       body: [
         "(",
         #"t=$1.$_kw.part; d=${1%/*};"#,
-        #"if [ -d "$1" ]; then echo "$1 is a folder" >&2; exit 20; fi;"#,
+        #"if [ -d "$1" ]; then echo "$1 is a directory" >&2; exit 20; fi;"#,
         #"drop() { rm -f "$t"; }; trap drop EXIT; trap "exit 19" HUP INT PIPE TERM;"#,
         "umask 077;",
         #"mkdir -p "${d:-/}" || exit 20;"#,

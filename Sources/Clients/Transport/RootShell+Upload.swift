@@ -91,7 +91,7 @@ extension RootShell {
       return Failure(
         .artifact,
         host: host,
-        "the uploaded file for \(path) is not the planned one",
+        "the uploaded file for \(path) does not match the planned digest",
         why: "expected sha256 \(digest.hex), got \(outcome.standardOutput.trimmed)",
         remedy: "the local file \(file) is damaged: fetch it again (kubewright artifacts fetch)"
       )

@@ -75,7 +75,7 @@ extension SSHDiagnosis {
     if says("no matching") {
       return unreachable(
         "the jump host and this ssh have no algorithm in common",
-        "allow an older one \(entry): HostKeyAlgorithms +…, KexAlgorithms +…"
+        "allow an older algorithm \(entry): HostKeyAlgorithms +…, KexAlgorithms +…"
       )
     }
     guard says("Permission denied (", "Too many authentication failures") else { return nil }

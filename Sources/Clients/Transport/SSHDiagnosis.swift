@@ -259,7 +259,10 @@ package struct SSHDiagnosis: Sendable {
     if says("no matching") {
       return failure(
         "\(destination) and this ssh have no algorithm in common",
-        "allow an older one for this host in ~/.ssh/config (HostKeyAlgorithms +…, KexAlgorithms +…)"
+        """
+        allow an older algorithm for this host in ~/.ssh/config (HostKeyAlgorithms +…, \
+        KexAlgorithms +…)
+        """
       )
     }
     return nil

@@ -131,7 +131,7 @@ package struct Conversion: Sendable {
     return Failure(
       .invalidInput,
       "cannot convert \(inputs.count == 1 ? inputs[0].path : "these files")",
-      why: "the content is that of none of these tools: \(titles)",
+      why: "the content does not match any supported tool: \(titles)",
       remedy: "start from `kubewright init HOST…`; docs/other-tools.md has the keys of other tools"
     )
   }

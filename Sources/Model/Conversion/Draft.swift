@@ -147,7 +147,7 @@ struct Draft {
   private mutating func assign(_ new: Assignment) {
     for source in new.sources { ledger.carry(source, as: new.value) }
     guard !Secrets.isSecret(new.value, at: new.path) else {
-      return drop(new, "it holds a secret, which does not belong into spec.\(new.path)")
+      return drop(new, "it holds a secret, which does not belong in spec.\(new.path)")
     }
     let text: String = new.value.string.flatMap { files[$0] } ?? new.value.flow
     for warning in ToolPaths.warnings(in: text) { warn(new.sources.first, warning) }
@@ -227,7 +227,7 @@ struct Draft {
     if let source { ledger.explain(source, why) }
   }
 
-  static let ownWay: String = "Kubewright does this in its own way"
+  static let ownWay: String = "Kubewright manages this itself"
 
   /// Leaves out keys that only the tool itself needs, such as its tokens.
   mutating func skip(_ source: Source?, _ keys: String...) {

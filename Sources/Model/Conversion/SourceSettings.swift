@@ -70,7 +70,7 @@ struct SourceSettings {
 
   /// Warns about the outermost values of a document that are entirely unhandled.
   mutating func close(_ document: Source) {
-    let usual: String = "the conversion knows no key of the spec for it"
+    let usual: String = "the spec has no known equivalent"
     for (source, why) in unsettled(document, usual).parts {
       // A whole document has no key by which the warning could name it.
       let kind: String? = source.path.steps.isEmpty && why == usual ? source["kind"]?.text : nil

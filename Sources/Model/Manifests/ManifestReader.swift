@@ -91,7 +91,8 @@ package enum ManifestReader {
       return [fault("", "is not a Kubernetes object: it needs apiVersion, kind, metadata.name")]
     }
     if isKustomization(item, file: text.file) {
-      let advice = "save the output of `kubectl kustomize FOLDER`, and name that in spec.manifests"
+      let advice =
+        "save the output of `kubectl kustomize DIRECTORY`, and name that in spec.manifests"
       return [fault("", "Kubewright does not run kustomize: \(advice)")]
     }
     var faults: [Diagnostic] = []

@@ -116,7 +116,7 @@ extension PKIStore {
     } else {
       throw Failure(
         .invalidInput,
-        "Kubewright did not make the \(name.rawValue) CA, so you must bring the new one",
+        "Kubewright did not create the \(name.rawValue) CA, so you must provide the new CA",
         remedy:
           "put it beside the old one in \(cluster.pki.userAuthorities ?? "pki.userAuthorities"), "
           + "such as ca.next.crt and ca.next.key beside ca.crt"

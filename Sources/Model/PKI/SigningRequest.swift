@@ -70,7 +70,7 @@ package struct SigningRequest: Sendable {
 
   /// Parses the request, and checks it by the rules of its signer.
   package func content() throws(Fault) -> Content {
-    guard let signer else { throw Fault(reason: "its signer is not one of Kubernetes") }
+    guard let signer else { throw Fault(reason: "its signer is not a built-in Kubernetes signer") }
     guard let bytes = object["spec"]?["request"]?.string.flatMap({ Data(base64Encoded: $0) }),
       let request = try? CertificateSigningRequest(pemEncoded: PEMText.cleaned(Array(bytes)))
     else { throw Fault(reason: "it is not a request in PEM for a supported kind of key") }

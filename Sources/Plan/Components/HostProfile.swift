@@ -28,7 +28,7 @@ extension HostSpec {
       programs.append(("ip", "the network script calls it"))
       programs.append(("iptables", "the network script calls it"))
     }
-    if roles.contains(.etcd) { programs.append(("useradd", "etcd runs as a user of its own")) }
+    if roles.contains(.etcd) { programs.append(("useradd", "etcd runs as a dedicated user")) }
     guard roles.contains(.worker) else { return programs }
     switch network.proxyMode {
     case .userspace, .iptables: programs.append(("iptables", "kube-proxy calls it"))

@@ -14,14 +14,15 @@ extension Evidence {
     let left: [Finding] = all.filter { fault in !operations.contains { explains($0, fault) } }
     let first: [Finding] = operations.map { operation -> Finding in
       if case .stop = operation {
-        let remedy: String = "repair that, then repeat that run's command; it names the other ways"
+        let remedy: String =
+          "fix the cause, then repeat that run's command; it lists the alternatives"
         return Self.finding("operation-stopped", .advice, operation.summary, remedy: remedy)
       }
       let hidden: [Finding] = all.filter { explains(operation, $0) }
       let condition: String =
         activity.isRunning
-        ? "if it still is after that run, "
-        : left.isBroken ? "repair what else is broken; then " : ""
+        ? "if the problem persists after that run, "
+        : left.isBroken ? "fix the other problems; then " : ""
       var finding: Finding = Self.finding(
         "operation-unfinished",
         operation.stopsCluster || hidden.isBroken ? .broken : .advice,
@@ -29,7 +30,9 @@ extension Evidence {
         remedy: "\(condition)run `\(operation.command)`"
       )
       if operation.stopsCluster {
-        finding.remedies.append("to bring the previous data back, run `kubewright restore --undo`")
+        finding.remedies.append(
+          "to roll back to the previous data, run `kubewright restore --undo`"
+        )
       }
       return finding
     }
@@ -50,7 +53,7 @@ extension Evidence {
     case .idle: return []
     case .running(let person):
       let what: String = "a run \(person.map { "of \($0)" } ?? "on this machine") is in progress"
-      let remedy: String = "wait until it ends before you repair anything"
+      let remedy: String = "wait until that run finishes before you repair anything"
       return [Self.finding(Self.runningRule, .advice, what, remedy: remedy)]
     case .outdated:
       let what: String = "another operator has changed the cluster, and may not have finished"
@@ -113,7 +116,7 @@ extension Evidence {
     var fault: Finding = fault
     fault.remedies =
       fault.log == nil
-      ? ["repair the host, or put another in its place in the spec"]
+      ? ["repair the host, or replace it in the spec"]
       : KnownError.remedies(for: fault)
     return fault
   }

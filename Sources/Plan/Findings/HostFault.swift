@@ -34,7 +34,7 @@ extension Evidence {
     }
     // Without the API, the node's state is unknown.
     for host in hosts where host.sample != nil && api.value == nil && host.runs("kubelet") != nil {
-      let what: String = "the API does not tell how its node is"
+      let what: String = "the API does not report the status of its node"
       found[host.name, default: []].append(
         fault(APIUnreachable.name, what, [.link(host.name)], on: host.name)
       )

@@ -25,7 +25,7 @@ struct KnownError {
   private static let all = [
     Self(
       texts: ["address already in use"],
-      remedy: "stop the program that holds the port; on the host, `ss -ltnp` names it"
+      remedy: "stop the process that holds the port; on the host, `ss -ltnp` names it"
     ),
     Self(
       unit: "etcd.service",
@@ -36,7 +36,7 @@ struct KnownError {
       unit: "kubelet.service",
       texts: ["could not restore state from checkpoint"],
       remedy: "on the host, run `rm /var/lib/kubelet/*_manager_state`; "
-        + "then restart the pods that have CPUs of their own"
+        + "then restart the pods that have exclusive CPUs"
     ),
     Self(
       unit: "containerd.service",

@@ -13,13 +13,13 @@ enum Remedies {
   /// Returns the remedies for a worker that do not depend on the cause.
   static func rebuild(_ host: HostSpec) -> [String] {
     let rebuild: String =
-      "\(rebuildCommand(host.name)), which drains the node and installs it again"
+      "\(rebuildCommand(host.name)), which drains the node and reinstalls it"
     // A new system would also lose etcd's data.
     guard host.roles == [.worker] else { return [rebuild] }
     return [
       rebuild,
-      "as a last resort, run `kubewright reset --host \(host.name)`, install the host's system again, "
-        + "and \(up); its local volumes are lost",
+      "as a last resort, run `kubewright reset --host \(host.name)`, reinstall the host's "
+        + "operating system, and \(up); its local volumes are lost",
     ]
   }
 

@@ -69,7 +69,7 @@ package struct HeldObjects: Sendable {
       if conditions.contains(where: { $0["type"]?.string == "NamespaceDeletionDiscoveryFailure" }) {
         "repair or delete the APIService that `kubectl get apiservices` shows as unavailable"
       } else {
-        "see what holds it up with `kubectl describe namespace \(name)`"
+        "see what blocks its deletion with `kubectl describe namespace \(name)`"
       }
     return Failure(
       .step,

@@ -182,7 +182,7 @@ package struct ApplyOperation: Sendable {
       guard scope == .everything, previous.failedApplications.isEmpty else {
         throw Failures(progress.failedApplications)
       }
-      await session.events(.note("the run goes on without manifests and charts"))
+      await session.events(.note("the run continues without manifests and charts"))
       return progress
     }
     let failures: [Failure] = Failures(in: error).failures
@@ -195,7 +195,7 @@ package struct ApplyOperation: Sendable {
     let touched: Set<String> = Set((state.baselines ?? [:]).keys).union(state.changedWorkers)
     let more: [String: Failure] = observedState.workersToLeaveOut(after: failures, touched: touched)
     guard !more.isEmpty else { throw all }
-    await session.events(.note("the run goes on without \(ShortList.of(more.keys.sorted()))"))
+    await session.events(.note("the run continues without \(ShortList.of(more.keys.sorted()))"))
     progress.failedWorkers.merge(more) { $1 }
     return progress
   }

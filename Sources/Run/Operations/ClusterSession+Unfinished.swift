@@ -34,7 +34,9 @@ extension ClusterSession {
       )
     }
     if let revocation = record.revocation {
-      found.append(.rotation(of: "the keys of a revoked holder", command: revocation.command))
+      found.append(
+        .rotation(of: "the keys of a revoked host or operator", command: revocation.command)
+      )
     } else if state.hasAuthorities {
       found += try rotations()
     }
@@ -72,10 +74,12 @@ extension ClusterSession {
       found.append(.rotation(of: "the \(name.rawValue) CA", command: command))
     }
     if try store.encryptionKeyRotation() != .none {
-      found.append(.rotation(of: "the key for Secrets", command: "kubewright secrets rotate-key"))
+      found.append(
+        .rotation(of: "the encryption key for Secrets", command: "kubewright secrets rotate-key")
+      )
     }
     if try store.tokenKeyRotation() != .none {
-      found.append(.rotation(of: "the key for tokens", command: "kubewright tokens rotate-key"))
+      found.append(.rotation(of: "the token signing key", command: "kubewright tokens rotate-key"))
     }
     return found
   }

@@ -37,7 +37,7 @@ package struct KubeconfigFile: Sendable {
   package func add(_ kubeconfig: Sensitive, as name: String) throws -> String {
     let file = Self.resolved(path)
     let remedy =
-      "correct the file, or write the kubeconfig to a file of its own: kubewright kubeconfig > "
+      "correct the file, or write the kubeconfig to a separate file: kubewright kubeconfig > "
       + "\(name).kubeconfig"
     let all = try Self.read(try present(file), path: file, remedy: remedy)
     let own = try Self.read(kubeconfig.revealText(), path: file, remedy: remedy)
@@ -154,7 +154,7 @@ package struct KubeconfigFile: Sendable {
 
   private static func text(of root: YAMLNode, path: String, remedy: String) throws -> String {
     guard let text = YAMLWriter.text(of: root) else {
-      throw unchanged(path, "there is no memory for it", remedy)
+      throw unchanged(path, "out of memory", remedy)
     }
     return text
   }

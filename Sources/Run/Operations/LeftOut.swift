@@ -29,7 +29,7 @@ package struct LeftOut: Sendable {
         ?? (leftovers.isEmpty
           ? nil : "`kubewright status` shows what is left over until it is resolved")
     }
-    return "the cluster cannot take some objects now"
+    return "the cluster cannot accept some objects now"
       + (ofHosts.map { ", and \($0)" } ?? ": fix the cause above and run `kubewright up` again")
   }
 

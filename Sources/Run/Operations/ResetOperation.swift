@@ -63,7 +63,7 @@ package struct ResetOperation: Sendable {
         "none of these hosts has the data of \(session.cluster.name), so its keys stay in "
           + session.state.path,
         why: "the cluster may run on other hosts",
-        remedy: "if those are gone, run `kubewright reset`, and delete the directory yourself"
+        remedy: "if those hosts are gone, run `kubewright reset`, and delete the directory yourself"
       )
     }
     if !plan.isEmpty {

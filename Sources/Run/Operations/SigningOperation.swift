@@ -93,7 +93,7 @@ package struct SigningOperation: Sendable {
       }
       guard request.signer != nil else {
         let why = "it is for the signer \(Excerpt.quoted(request.signerName))"
-        throw unsigned(request, why, "ask the program that signs for that name")
+        throw unsigned(request, why, "use the controller that signs for that name")
       }
       guard request.state == .approved else {
         throw unsigned(request, "it is \(request.state.rawValue)", remedy)

@@ -49,7 +49,9 @@ package struct SpecFiles: Sendable {
         $0.key < $1.key
       })
       where password.reveal().last == UInt8(ascii: " ") {
-        warnings.append("the password of the registry \(name) ends with a space, which counts")
+        warnings.append(
+          "the password of the registry \(name) ends with a space, which is part of the password"
+        )
       }
     } catch { try add(error) }
     let named = cluster.namedFiles.filter { !skips($0.path) && !staysClosed($0) }
@@ -122,7 +124,7 @@ package struct SpecFiles: Sendable {
     faults.append(
       Failure(
         .invalidInput,
-        "cannot read the \(isFolder ? "folder" : "bundle") \(path)",
+        "cannot read the \(isFolder ? "directory" : "bundle") \(path)",
         why: why,
         remedy: "correct its path in spec.artifacts.sources"
       )

@@ -89,7 +89,7 @@ package struct StatusOperation: Sendable {
         renewal: "run `kubewright certs renew --due`, or `kubewright up`"
       )
       + [CertificateStatus](ofHybridNodes: session.cluster).expiries(
-        renewal: "save new ones there, and run `kubewright up`"
+        renewal: "save new certificates there, and run `kubewright up`"
       )
     return found
   }

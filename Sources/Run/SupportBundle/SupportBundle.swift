@@ -47,7 +47,7 @@ package struct SupportBundle: Sendable {
   package func write(to path: String, program: String, logs: LogRange, verifies: Bool)
     async throws -> [String]
   {
-    var gaps = unreadable.map { "\($0) cannot be read, so its secret is found only by its form" }
+    var gaps = unreadable.map { "\($0) cannot be read, so its secret is redacted only by pattern" }
     // The logs come first, before the checks add to them.
     gaps += try await hosts(logs)
     for (file, text) in parts(verifies: verifies) {

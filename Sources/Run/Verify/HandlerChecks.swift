@@ -64,7 +64,7 @@ struct HandlerChecks: Sendable {
           guard let found else { throw CheckFailure("is missing: run `kubewright up`") }
           let handler = found["handler"]?.string ?? ""
           guard handler == wanted.content["handler"]?.string else {
-            throw CheckFailure("leads to the handler '\(handler)'")
+            throw CheckFailure("refers to the handler '\(handler)'")
           }
           return "leads to \(handler)"
         }

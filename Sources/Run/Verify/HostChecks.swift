@@ -40,7 +40,7 @@ struct HostChecks {
       area: "dns",
       subject: "pods find the names that \(host.name) finds",
       passed: false,
-      detail: "CoreDNS asks no other name server; set addons.dns.upstreams"
+      detail: "CoreDNS has no upstream name server; set addons.dns.upstreams"
     )
   }
 }

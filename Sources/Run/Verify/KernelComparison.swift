@@ -50,7 +50,7 @@ struct KernelComparison {
     case (nil, true): return "on the host's kernel \(host.release)"
     case (nil, false): throw CheckFailure("trusted pod on the kernel \(other)")
     case (.own, true): throw CheckFailure("untrusted pod on the host's kernel \(host.release)")
-    case (.own, false): return "on a kernel of its own, \(other)"
+    case (.own, false): return "on a separate kernel, \(other)"
     case (.host, true): return "on the host's kernel \(host.release), as the spec says"
     case (.host, false):
       throw CheckFailure("the spec says kernel: host, but it is on the kernel \(other)")

@@ -159,14 +159,14 @@ struct PodReport {
         check(
           "dns",
           "\(source) finds \(NameQuery.outside)",
-          bad: "no answer, though its node gets one (see addons.dns.upstreams)"
+          bad: "no answer, though its node gets an answer (see addons.dns.upstreams)"
         )
       case .dial:
         check(
           "isolation",
           "\(source) to an open port",
           good: "reachable",
-          bad: "not reachable, so the checks of etcd prove nothing"
+          bad: "not reachable, so the checks of etcd are inconclusive"
         )
       case .etcd(let host):
         check(

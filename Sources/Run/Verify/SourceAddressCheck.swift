@@ -37,7 +37,7 @@ struct SourceAddressCheck {
     var seen: IPAddress?
     for (node, answer) in answers {
       guard answer.succeeded, let address = Self.address(in: answer.text) else {
-        return (false, "not tried: the pod on \(node) does not tell the address: \(answer.text)")
+        return (false, "not tried: the pod on \(node) does not report the address: \(answer.text)")
       }
       guard addresses.contains(address) else {
         let isOurs = cluster.manages(.podNetwork)

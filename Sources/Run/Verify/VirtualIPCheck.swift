@@ -19,12 +19,12 @@ struct VirtualIPCheck: Sendable {
       let holders = try await probe(servers).filter { $0.value.addresses.contains(address) }.keys
       guard let holder = holders.first else {
         let remedy = "see `journalctl -u kubewright-keepalived` on a control-plane host"
-        throw CheckFailure("no host has it: \(remedy)", isTransient: true)
+        throw CheckFailure("no host has the virtual IP: \(remedy)", isTransient: true)
       }
       guard holders.count == 1 else {
         throw CheckFailure(
-          "\(holders.sorted().joined(separator: " and ")) have it at once: let VRRP (IP protocol "
-            + "112) pass between them",
+          "\(holders.sorted().joined(separator: " and ")) have the virtual IP at the same time: "
+            + "let VRRP (IP protocol 112) pass between them",
           isTransient: true
         )
       }
@@ -35,8 +35,8 @@ struct VirtualIPCheck: Sendable {
         _ = try await clients.withAPI(at: way) { try await $0.readiness() }
       } catch is Failure {
         throw CheckFailure(
-          "\(holder) has it, but \(client ?? holder) does not reach the API there: the network "
-            + "must let hosts take addresses by themselves, which clouds do not",
+          "\(holder) has the virtual IP, but \(client ?? holder) does not reach the API there: "
+            + "the network must let hosts take addresses by themselves, which clouds do not",
           isTransient: true
         )
       }

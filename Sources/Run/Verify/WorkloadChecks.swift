@@ -122,7 +122,7 @@ struct WorkloadChecks: Sendable {
     servers: [String: PerFamily<String>],
     problems: [String: any Error]
   ) -> [Check] {
-    let untried = "services and DNS were not tried from there"
+    let untried = "services and DNS were not tested from there"
     let unpulled = nodes.filter { problems[$0] is PullFailure }
     let checks = nodes.filter { !(problems[$0] is PullFailure) }.map { node in
       let problem = (problems[node] as? Failure).map(text) ?? "the node is not Ready"
@@ -246,7 +246,7 @@ struct WorkloadChecks: Sendable {
     guard let pod else { return [placed] }
     let passed = TestPods.hasSucceeded(pod)
     let message = pod["status"]?["message"] ?? TestPods.state(of: pod)?["terminated"]?["message"]
-    let why = message?.string ?? "the files of its image are for root alone"
+    let why = message?.string ?? "the files of its image are readable only by root"
     return [
       placed,
       Check(

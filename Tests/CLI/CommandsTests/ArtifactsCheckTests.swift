@@ -59,7 +59,9 @@ struct ArtifactsCheckTests {
     )
     #expect(outcome.code == 1)
     #expect(
-      outcome.errors.contains("2 found, 0 with another digest, 0 missing, 8 could not be asked"),
+      outcome.errors.contains(
+        "2 found, 0 with a different digest, 0 missing, 8 could not be checked"
+      ),
       "\(outcome.errors)"
     )
     let rows = try JSONDecoder().decode([Row].self, from: Data(outcome.output.utf8))

@@ -25,7 +25,7 @@ import Testing
   static let descriptions: [(String, String)] = [
     ("etcd.snapshots", "KEYS:\n  hours  <a number from 1 to 720>\n"),
     ("spec.etcd", "TYPE:     a mapping\n"),
-    ("spec.hosts[0].roles", "VALUES:\n  `etcd`: Runs a member of etcd.\n"),
+    ("spec.hosts[0].roles", "VALUES:\n  `etcd`: Runs an etcd member.\n"),
     ("spec.hosts.profile", "refuse it. Run `kubewright reset --host` first."),
     ("spec.hostDefaults.kubelet", "Settings of the kubelet."),
     ("spec.groups.storage.kubelet", "Settings of the kubelet."),

@@ -70,11 +70,11 @@ import Testing
   }
 
   @Test(arguments: [
-    (80, "> [##########----------] 50 %  sending programs"), (40, "> 50 %  sending programs"),
+    (80, "> [##########----------] 50 %  sending binaries"), (40, "> 50 %  sending binaries"),
     (20, "> 50 %  sending p…"),
   ])
   func theBarGivesWayToTheText(columns: Int, line: String) {
-    let status = StatusLine(text: "sending programs", meter: Meter(done: 1, total: 2))
+    let status = StatusLine(text: "sending binaries", meter: Meter(done: 1, total: 2))
     #expect(status.rendered(after: "> ", columns: columns) == line)
   }
 

@@ -82,7 +82,7 @@ import Foundation
       _ = try await ArtifactStore(cache: "\(scratch.path)/other")
         .opened([.bundle(path)], for: Self.release)
     }
-    #expect(failure?.why == "v1.20.2/amd64/kubelet has another digest than in the list")
+    #expect(failure?.why == "v1.20.2/amd64/kubelet does not match its listed digest")
   }
 }
 

@@ -84,7 +84,7 @@ import Values
     #expect(failure?.what == "the chart a 1.0.0 of oci://r does not match its digest in the spec")
     let other = Digest(of: "x")
     let refusal = await #expect(throws: Failure.self) { try await fetch(digest: nil, known: other) }
-    #expect(refusal?.what.hasSuffix("does not match the digest that Kubewright knows") == true)
+    #expect(refusal?.what.hasSuffix("does not match the digest that Kubewright pins") == true)
     #expect(try await fetch(digest: Digest(of: "chart"), known: other) == fetch(digest: nil))
   }
 }

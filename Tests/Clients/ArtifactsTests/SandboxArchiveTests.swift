@@ -49,7 +49,7 @@ import Values
     try await FakeUpstream.with { upstream in
       try upstream.put(Array("another archive".utf8), at: Self.path(of: name))
       let failure = await #expect(throws: Failure.self) { try await Self.fetch(name, upstream) }
-      #expect(failure?.what.contains("does not match the digest that Kubewright knows") == true)
+      #expect(failure?.what.contains("does not match the digest that Kubewright pins") == true)
     }
   }
 

@@ -108,7 +108,7 @@ import Values
       ),
       (
         #"{"waiting": {"reason": "ContainerCreating"}}"#,
-        "has not started: its containers are not there yet"
+        "has not started: its containers have not been created yet"
       ),
       (#"{"running": {}}"#, nil),
     ] as [(String, String?)]
@@ -160,7 +160,7 @@ import Values
     #expect(!problem.isLasting)
     #expect(
       problem.description
-        == "n/p on w has not started: its node has restarted and starts it again"
+        == "n/p on w has not started: its node has restarted and is restarting the pod"
     )
   }
 

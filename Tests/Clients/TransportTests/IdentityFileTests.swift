@@ -8,12 +8,12 @@ import Values
 
 @Suite("SSH keys as people save them", .needsRoot) struct IdentityFileTests {
   private static let changes: [String: @Sendable (String) -> String] = [
-    "Windows line ends": { $0.replacing("\n", with: "\r\n") },
+    "Windows line endings": { $0.replacing("\n", with: "\r\n") },
     "byte order mark": { "\u{FEFF}" + $0 },
     "not ASCII": { $0.map { "\($0)\0" }.joined() },
     "does not end with a line break": { String($0.dropLast()) },
     "indented": { " " + $0.replacing("\n", with: "\n ") },
-    "its end is missing": { String($0.prefix(200)) },
+    "it is truncated": { String($0.prefix(200)) },
     "PuTTY": { _ in "PuTTY-User-Key-File-3: ssh-ed25519\n" },
     "encrypted with SOPS": { _ in #"{"data": "ENC[AES256_GCM,]", "sops": {"lastmodified": ""}}"# },
     "contains no key": { _ in "hello\n" },

@@ -172,6 +172,6 @@ struct KubesprayTests {
   @Test func warnsIfOneHostsProxyReachesAll() throws {
     var input = Self.listing("")
     input.text.replace("ip: 192.0.2.2", with: "http_proxy: 'http://p.example:3128'")
-    #expect(try Conversion([input]).text.contains("b.http_proxy: now holds for all hosts"))
+    #expect(try Conversion([input]).text.contains("b.http_proxy: now applies to all hosts"))
   }
 }

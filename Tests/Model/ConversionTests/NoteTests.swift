@@ -27,7 +27,7 @@ struct NoteTests {
     ("embedded-registry: true", "Spegel"),
     (k0sctl(hosts: [single], config: "{network: {provider: custom}}"), "install no pod network"),
     (
-      k0sctl(hosts: ["{role: single, localhost: {enabled: true}}"]), "computer that runs kubewright"
+      k0sctl(hosts: ["{role: single, localhost: {enabled: true}}"]), "machine that runs kubewright"
     ),
   ]
 

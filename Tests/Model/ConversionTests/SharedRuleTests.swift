@@ -67,7 +67,7 @@ struct SharedRuleTests {
 
   @Test func keysWithOneReasonShareAWarning() throws {
     let summary = try Conversion("cni: calico\na_b: 1\nc: 2\nd: 3", file: "c").summary
-    let lost = summary.filter { $0.message.contains("knows no key") }
+    let lost = summary.filter { $0.message.contains("no known equivalent") }
     #expect(lost.map(\.keyPath) == ["a_b"])
     #expect(lost.first?.message.hasSuffix("(also c in line 3, d in line 4)") == true)
   }

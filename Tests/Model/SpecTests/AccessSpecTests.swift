@@ -76,7 +76,10 @@ struct AccessSpecTests {
       "the two must differ"
     ),
     ("oidc: {issuerURL: 'https://a.b', clientID: k, usernamePrefix: '-'}", "for no prefix"),
-    ("oidc: {issuerURL: 'https://a.b', clientID: k, groupsPrefix: 'system:'}", "to Kubernetes"),
+    (
+      "oidc: {issuerURL: 'https://a.b', clientID: k, groupsPrefix: 'system:'}",
+      "reserved by Kubernetes"
+    ),
     ("oidc: {issuerURL: 'https://a.b', clientID: k, requiredClaims: {a=b: c}}", "a claim's name"),
   ])
   func rejects(_ keys: String, _ message: String) {

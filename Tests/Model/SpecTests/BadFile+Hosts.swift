@@ -139,8 +139,14 @@ extension BadFile {
         "c.yaml:28:16: error: spec.hosts[1].labels.-a: '-a' is not a label's key, such as tier",
         "c.yaml:28:28: error: spec.hosts[1].labels.a: '-b' is not a label's value (letters, digits, and -_. inside), such as storage",
         "c.yaml:28:34: error: spec.hosts[1].labels['a/b/c']: 'a/b/c' is not a label's key, such as tier",
-        "c.yaml:28:47: error: spec.hosts[1].labels.n: must be text, and YAML takes 1 for a number: write \"1\"",
-        "c.yaml:28:56: error: spec.hosts[1].labels.flag: must be text, and YAML takes true for true or false: write \"true\"",
+        """
+        c.yaml:28:47: error: spec.hosts[1].labels.n: must be text, and YAML parses 1 for a number: \
+        write \"1\"
+        """,
+        """
+        c.yaml:28:56: error: spec.hosts[1].labels.flag: must be text, and YAML parses true for \
+        true or false: write \"true\"
+        """,
         "c.yaml:28:65: error: spec.hosts[1].labels.e: is empty: give a label's value (letters, digits, and -_. inside), or remove the key",
       ]
     ),
@@ -157,7 +163,10 @@ extension BadFile {
         "c.yaml:28:23: error: spec.hosts[1].taints[1]: 'noSchedule' is not a taint's effect (allowed: NoSchedule, PreferNoSchedule, NoExecute); did you mean 'NoSchedule'?",
         "c.yaml:28:41: error: spec.hosts[1].taints[2]: '' is not a taint's key",
         "c.yaml:28:58: error: spec.hosts[1].taints[3]: 'b c' is not a taint's value",
-        "c.yaml:28:96: error: spec.hosts[1].taints[5]: 'a:NoSchedule' stands here twice, first at c.yaml:28:78",
+        """
+        c.yaml:28:96: error: spec.hosts[1].taints[5]: 'a:NoSchedule' is listed twice, first at \
+        c.yaml:28:78
+        """,
       ]
     ),
   ]

@@ -334,7 +334,12 @@ extension BadFile {
         ("roles: [worker]", "roles: [worker, control-plane]"),
       ],
       expected: [
-        "c.yaml:9:15: warning: spec.controlPlane.endpoint: is the host a, one of 2 with the role control-plane: if it fails, other nodes lose the API; remove endpoint, and nodes use all control-plane hosts, or let switches use an address that all of these hosts have (docs/eos.md)"
+        """
+        c.yaml:9:15: warning: spec.controlPlane.endpoint: is the host a, one of 2 with the role \
+        control-plane: if it fails, other nodes lose API access; remove endpoint, and nodes use \
+        all control-plane hosts, or let switches use an address that all of these hosts have \
+        (docs/eos.md)
+        """
       ]
     ),
     Self(

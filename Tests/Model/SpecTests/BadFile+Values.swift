@@ -11,7 +11,10 @@ extension BadFile {
         ("name: demo", "name: 12")
       ],
       expected: [
-        "c.yaml:4:9: error: metadata.name: must be text, and YAML takes 12 for a number: write \"12\""
+        """
+        c.yaml:4:9: error: metadata.name: must be text, and YAML parses 12 for a number: write \
+        \"12\"
+        """
       ]
     ),
     Self(
@@ -20,7 +23,10 @@ extension BadFile {
         ("name: demo", "name: true")
       ],
       expected: [
-        "c.yaml:4:9: error: metadata.name: must be text, and YAML takes true for true or false: write \"true\""
+        """
+        c.yaml:4:9: error: metadata.name: must be text, and YAML parses true for true or false: \
+        write \"true\"
+        """
       ]
     ),
     Self(
@@ -159,7 +165,10 @@ extension BadFile {
       ],
       expected: [
         "c.yaml:10:44: error: spec.controlPlane.extraSANs[2]: 'a*b' is not an IP address or a DNS name, such as kubernetes.example.com",
-        "c.yaml:10:51: error: spec.controlPlane.extraSANs[3]: '10.0.0.9' stands here twice, first at c.yaml:10:17",
+        """
+        c.yaml:10:51: error: spec.controlPlane.extraSANs[3]: '10.0.0.9' is listed twice, first at \
+        c.yaml:10:17
+        """,
         "c.yaml:10:61: error: spec.controlPlane.extraSANs[4]: '300.1.1.1' is not an IP address or a DNS name, such as kubernetes.example.com",
       ]
     ),
@@ -266,12 +275,19 @@ extension BadFile {
         )
       ],
       expected: [
-        "c.yaml:18:15: error: spec.artifacts.sources[0]: 'publishd' is not a source of programs (allowed: published, build, {mirror: …}, {folder: …}, {bundle: …}); did you mean 'published'?",
+        """
+        c.yaml:18:15: error: spec.artifacts.sources[0]: 'publishd' is not a source of binaries \
+        (allowed: published, build, {mirror: …}, {folder: …}, {bundle: …}); did you mean \
+        'published'?
+        """,
         "c.yaml:18:25: error: spec.artifacts.sources[1]: needs a value: {mirror: \"https://mirror.example.com/kubernetes\"}",
         "c.yaml:18:42: error: spec.artifacts.sources[2].mirror: 'ftp://x' is not an http or https URL, such as https://mirror.example.com/kubernetes",
         "c.yaml:18:53: error: spec.artifacts.sources[3].folders: is unknown (allowed: mirror, folder, bundle); did you mean 'folder'?",
         "c.yaml:18:66: error: spec.artifacts.sources[4]: must have just one key (allowed: mirror, folder, bundle)",
-        "c.yaml:18:115: error: spec.artifacts.sources[6]: 'build' stands here twice, first at c.yaml:18:108",
+        """
+        c.yaml:18:115: error: spec.artifacts.sources[6]: 'build' is listed twice, first at \
+        c.yaml:18:108
+        """,
         "c.yaml:18:131: error: spec.artifacts.sources[7].mirror: a URL with a password in it would be shown in plans: leave it out",
       ]
     ),

@@ -46,7 +46,7 @@ struct DecodingTests {
       """
     let result = SpecFixture.read(text)
     #expect(
-      result.diagnostics.map(\.message) == ["no node can take CoreDNS: add a worker without taints"]
+      result.diagnostics.map(\.message) == ["no node can run CoreDNS: add a worker without taints"]
     )
     let host = HostSpec(
       name: "leaf-1.rack",

@@ -45,7 +45,7 @@ struct ExampleTests {
     let result = SpecReader.read(text: lines.joined(separator: "\n"), file: "cluster.yaml")
     // The first host gets a taint.
     let isOnlyNode = result.spec?.isEKS == false && result.spec?.hosts(with: .worker).count == 1
-    let expected = isOnlyNode ? ["no node can take CoreDNS: add a worker without taints"] : []
+    let expected = isOnlyNode ? ["no node can run CoreDNS: add a worker without taints"] : []
     #expect(result.diagnostics.map(\.message) == expected)
     #expect(result.spec?.hosts.first?.taints.isEmpty == false)
   }

@@ -134,8 +134,8 @@ struct PresetSpecTests {
     (pool("'fd00::1'"), "IP family"),
     (pool("192.0.2.9-192.0.2.8"), "is not an address"),
     (pool("'192.0.2.9-fd00::1'"), "is not an address"),
-    ("\(traefik), \(tainted)", "no node can take Traefik"),
-    ("\(pool()), \(tainted)", "no node can take MetalLB"),
+    ("\(traefik), \(tainted)", "no node can run Traefik"),
+    ("\(pool()), \(tainted)", "no node can run MetalLB"),
     ("\(pool()), charts: [{name: metallb, podSecurity: baseline}]", "refuses the pods of MetalLB"),
     ("network: {clusterPorts: [9100]}", "such as 9100/tcp"),
     ("network: {clusterPorts: [9-8/tcp]}", "such as 9100/tcp"),
@@ -163,7 +163,7 @@ struct PresetSpecTests {
   @Test func olderAddonsWithoutANodeCauseAWarning() {
     let result = Self.read("addons: {metrics: metrics-server}, \(Self.tainted)")
     #expect(result.spec != nil)
-    let expected = "no node can take CoreDNS, metrics-server: add a worker without taints"
+    let expected = "no node can run CoreDNS, metrics-server: add a worker without taints"
     #expect(result.diagnostics.map(\.message) == [expected])
   }
 

@@ -93,7 +93,7 @@ struct RuntimeSpecTests {
     ),
     (
       "{engine: crio, crio: {repository: {key: \"-----BEGIN PGP PUBLIC KEY BLOCK-----\\nbm8=\"}}}",
-      "v1.30.4", "is cut short"
+      "v1.30.4", "is truncated"
     ),
     (
       "{engine: crio, crio: {repository: {key: \"-----BEGIN PGP PRIVATE KEY BLOCK-----\"}}}",
@@ -110,7 +110,7 @@ struct RuntimeSpecTests {
       "{handlers: [{name: runc, type: kata}]}", "v1.30.4",
       "runc is reserved for the engine's own runtime"
     ),
-    ("{handlers: [{name: a, type: kata}, {name: a, type: kata}]}", "v1.30.4", "stands here twice"),
+    ("{handlers: [{name: a, type: kata}, {name: a, type: kata}]}", "v1.30.4", "is listed twice"),
     ("{handlers: [{name: a, type: custom}]}", "v1.30.4", "needs the path of its runtime"),
     ("{handlers: [{name: a, type: custom, runtime: own}]}", "v1.30.4", "is not an absolute path"),
     ("{handlers: [{name: a, type: gvisor, kernel: host}]}", "v1.30.4", "have their own kernel"),
@@ -118,7 +118,7 @@ struct RuntimeSpecTests {
     ("{handlers: [{name: a, type: kata, kernel: host}]}", "v1.30.4", "have their own kernel"),
     (
       "{handlers: [{name: a, type: custom, runtime: /a, kernel: shared}]}", "v1.30.4",
-      "not whose kernel it is"
+      "not a kernel isolation mode"
     ),
     ("{handlers: [{name: a, type: clear-containers}]}", "v1.30.4", "CRI-O only: use kata"),
     (

@@ -11,8 +11,8 @@ import Values
   }
 
   @Test(arguments: [
-    ("staticPodPath: /tmp", "error: spec.controlPlane.staticPodPath: is a directory of the system"),
-    ("staticPodPath: //var/./lib/", "is a directory of the system"),
+    ("staticPodPath: /tmp", "error: spec.controlPlane.staticPodPath: is a system directory"),
+    ("staticPodPath: //var/./lib/", "is a system directory"),
     ("staticPodPath: /etc/kubernetes/../..", "has `..`"),
     ("apiServer: {flags: {token-auth-file: /etc/tokens}}", "never expire"),
     ("disabledAdmissionPlugins: [NodeRestriction]", "each worker can change all nodes"),

@@ -46,7 +46,7 @@ struct SettingsTests {
     ("kubernetes", "featureGates: {NodeSwop: true}", "did you mean 'NodeSwap'"),
     ("kubernetes", "featureGates: {EphemeralContainers: true}", "it was removed in 1.27"),
     ("kubernetes", "featureGates: {ImageVolume: true}", "it was added in 1.31"),
-    ("kubernetes", "featureGates: {KMSv2: false}", "has locked this gate to true"),
+    ("kubernetes", "featureGates: {KMSv2: false}", "has locked this feature gate to true"),
     ("kubernetes", "featureGates: {NodeSwap: \"true\"}", "must be true or false"),
     ("proxy", "config: {ipvs: {strictArp: true}}", "did you mean 'strictARP'"),
     ("proxy", "config: {ipvs.strictARP: true}", "without dots"),

@@ -64,13 +64,13 @@ import Values
   func explainsTheKernelPanic(_ subject: String) throws {
     let text = try answer(subject, .eos(), host: "veos-l1")
     #expect(
-      text.contains("leaves the kernel's connection table alone on veos-l1: the host runs EOS")
+      text.contains("leaves the kernel's conntrack table alone on veos-l1: the host runs EOS")
     )
     #expect(text.contains("BUG: sleeping function called from invalid context"))
     #expect(text.contains("hashsize=16384"))
     var fixture = Fixture()
     fixture.cluster.network.conntrack = .proxy
-    #expect(try answer(subject, fixture).contains("kube-proxy sizes the kernel's connection table"))
+    #expect(try answer(subject, fixture).contains("kube-proxy sizes the kernel's conntrack table"))
   }
 
   @Test func explainsLinksWithTheirTarget() throws {

@@ -75,7 +75,7 @@ extension JoinDiagnosisTests {
     ),
     .init(
       "name, OpenSSL",
-      "for another name than \(host)",
+      "not valid for \(host)",
       "cluster.endpoint",
       change: connection(
         60,
@@ -84,7 +84,7 @@ extension JoinDiagnosisTests {
     ),
     .init(
       "name, NSS",
-      "for another name",
+      "not valid for",
       change: connection(
         51,
         "Unable to communicate securely with peer: requested domain name does not match the server's"

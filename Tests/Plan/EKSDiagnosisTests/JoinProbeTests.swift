@@ -71,7 +71,7 @@ import Values
         ),
         ("no authority", "certificate authority is missing", { $0.authorityPath = "/nonexistent" }),
         ("no text", "has no certificate", { $0.authorityPath = empty }),
-        ("alias", "for another name", { $0.endpoint = "https://127.0.0.1:\(port)/" }),
+        ("alias", "not valid for", { $0.endpoint = "https://127.0.0.1:\(port)/" }),
         ("old", "certificate has expired", { $0.endpoint = "https://127.0.0.3:\(port)" }),
       ]
       for (name, what, change) in faults {

@@ -37,7 +37,7 @@ import Values
           "https://127.0.0.2:\(port)", "other-ca.crt",
           "is not signed by the cluster's certificate authority"
         ),
-        ("https://127.0.0.1:\(port)/", "ca.crt", "for another name"),
+        ("https://127.0.0.1:\(port)/", "ca.crt", "not valid for"),
         ("https://127.0.0.3:\(port)", "ca.crt", "certificate has expired"),
       ]
       for fault in faults {

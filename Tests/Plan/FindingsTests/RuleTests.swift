@@ -437,7 +437,7 @@ struct RuleTests {
     for host in ["b", "c"] { patient.kill(host) }
     patient.loseAPI()
     #expect(patient.findings.text.contains("so is etcd's quorum"))
-    #expect(!patient.findings.text.contains("take it out of the spec"))
+    #expect(!patient.findings.text.contains("replace the host or remove it from the spec"))
   }
 
   @Test func anAlarmWithoutHashesAsksForEtcdctlFirst() {

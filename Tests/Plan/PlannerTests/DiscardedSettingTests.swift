@@ -121,7 +121,10 @@ import Values
     }
     #expect(
       Self.warnings(resources, edit: edit) == [
-        "a: `up` turns off the swap on /swap.img, also after a reboot; `system: {swap: keep}` keeps it",
+        """
+        a: `up` turns off the swap on /swap.img, even after a reboot; `system: {swap: keep}` keeps \
+        it
+        """,
         "a: `up` sets kernel.panic to 10, which overrides 0 of /own",
         "a: `up` sets driver to overlay, which overrides zfs of /own",
       ]

@@ -96,7 +96,7 @@ import Values
     let others = Self.replacing("unit:containerd.service", by: ["unit:\(unit)"])
     for (old, new) in [(Self.node, others), (others, Self.node)] {
       let faults = Self.faults(from: old, to: new)
-      #expect(faults.count == 1 && faults[0].contains("would all end"))
+      #expect(faults.count == 1 && faults[0].contains("would all stop"))
       #expect(faults.first?.contains("give another host the role etcd first") == true)
     }
     let workers = [Self.node, others].map { $0.filter { !$0.contains("etcd") } }

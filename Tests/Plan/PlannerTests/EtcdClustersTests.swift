@@ -73,7 +73,7 @@ import Values
     let failure = #expect(throws: Failure.self) {
       try EtcdPlan(Self.cluster, Self.observation("2/? 1/? 1/?", record: "?"))
     }
-    #expect(failure?.remedy?.hasPrefix("nothing tells which is newer") == true)
+    #expect(failure?.remedy?.hasPrefix("Kubewright cannot tell which data is newer") == true)
   }
 
   @Test func aHostThatHasLostTheRoleMayHaveReplacedData() throws {

@@ -95,7 +95,7 @@ import Values
     ("host-resolver 127.0.0.53\npod-resolver 192.0.2.53", .warns("b: has no name server")),
     (dropIn + "20-own.conf", .refuses("`rm /etc/systemd/system/kubelet.service.d/20-own.conf`")),
     (dropIn + "10-kubeadm.conf\ndrop-in /etc/systemd/system/etcd.service.d/a.conf", .nothing),
-    ("containerd-key grpc.address", .refuses("another socket")),
+    ("containerd-key grpc.address", .refuses("a socket other")),
     ("foreign /etc/k0s\n" + bridge, .refuses("has a cluster")),
   ]
 

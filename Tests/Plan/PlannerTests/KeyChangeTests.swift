@@ -85,7 +85,7 @@ struct KeyChangeTests {
       $0.has("/var/lib/etcd/")
       $0.cluster.controlPlane.eks = EKSSpec()
     },
-    Edit("controlPlane.tokenIssuer", "take the second one out") {
+    Edit("controlPlane.tokenIssuer", "remove the second issuer") {
       $0.cluster.controlPlane.tokenIssuers = ["new"]
     },
     Edit("controlPlane.tokenIssuer", nil) {
@@ -105,7 +105,7 @@ struct KeyChangeTests {
       $0.wanted["/mnt/flash/kubernetes" + RunningNode.config] = ""
       $0.wanted[RunningNode.config] = nil
     },
-    Edit("hosts.runtime.engine", "would all end") { $0.wanted["docker.service"] = "" },
+    Edit("hosts.runtime.engine", "would all stop") { $0.wanted["docker.service"] = "" },
     Edit("hosts.runtime.crio.storageDriver", "lose track of the containers in overlay") {
       $0.runsCRIO(CRIOSpec(storageDriver: .vfs))
     },

@@ -76,7 +76,7 @@ import Values
     let minor = try plan(changes, from: KubernetesVersion(1, 33, 4), steps: [save])
     #expect(
       minor.meaning.prefix(2) == [
-        "v1.33.4 to v1.34.3: the only API server restarts, and only a restore leads back",
+        "v1.33.4 to v1.34.3: the only API server restarts, and only a restore can undo this",
         "a saves etcd in /var/lib/etcd-snapshots/before-v1.34.3.db",
       ]
     )

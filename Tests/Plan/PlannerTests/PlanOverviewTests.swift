@@ -56,7 +56,7 @@ import Values
             + packages: containerd
             + services: kubelet
           + 1 program, 5 files, 1 sysctl, 3 API objects
-          + 3 keys and certificates, made on this machine
+          + 3 keys and certificates, generated on this machine
 
         Changes to existing files and services
           w1, w2
@@ -67,7 +67,8 @@ import Values
           in the API
             ~ c/d  summary
 
-        2 hosts: 13 to create, 4 to change, 2 to remove, 9 units to start, 2 units to restart, 4 API objects
+        2 hosts: 13 to create, 4 to change, 2 to remove, 9 units to start, 2 units to restart, 4 \
+        API objects
         `kubewright plan --verbose` shows each change.
 
         """

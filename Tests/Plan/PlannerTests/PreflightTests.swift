@@ -159,14 +159,14 @@ import Values
   /// Changes that make a valid switch invalid.
   static let switchFaults: [Fault] = [
     Fault(name: "no flash", says: "has no /mnt/flash") { $0.flash = nil },
-    Fault(name: "FAT without mke2fs", says: "has no program `mke2fs`") {
+    Fault(name: "FAT without mke2fs", says: "has no `mke2fs` command") {
       $0.flash?.fileSystem = "vfat"
     },
     Fault(name: "no way out of the VRF", says: "its SSH login is in a VRF") { $0.isInVRF = true },
     Fault(name: "full memory", says: "too little space: 12 MiB") { $0.freeMiB = 12 },
-    Fault(name: "no iptables", says: "has no program `iptables`") { $0.tools["iptables"] = nil },
-    Fault(name: "no docker", says: "has no program `docker`") { $0.tools["docker"] = nil },
-    Fault(name: "no useradd", says: "has no program `useradd`") { $0.tools["useradd"] = nil },
+    Fault(name: "no iptables", says: "has no command `iptables`") { $0.tools["iptables"] = nil },
+    Fault(name: "no docker", says: "has no command `docker`") { $0.tools["docker"] = nil },
+    Fault(name: "no useradd", says: "has no command `useradd`") { $0.tools["useradd"] = nil },
     Fault(name: "no NAT", says: "does not support kube-proxy's mode iptables") {
       $0.lacksForProxy = ["iptables", "ipvs"]
     },

@@ -86,7 +86,7 @@ import Values
       try steps(RebootRequest(hosts: ["x"], isIfNeeded: true, updates: true)) == [
         "abc wait until all nodes are connected", "x drain", "x update the packages",
         "x reboot if needed", "x wait until the node is back", "x wait until kube-proxy has synced",
-        "x wait until it is no worse than before", "x uncordon",
+        "x wait until it passes its health check", "x uncordon",
         "x wait until the pods are ready again",
       ]
     )
@@ -111,7 +111,7 @@ import Values
   mutating func aBusyAPIKeepsTheWaitForReplicas(hosts: [String], waiting: [String]) throws {
     observedState.nodes = nil
     let plan = try Planner.plan(RebootRequest(hosts: hosts), observedState)
-    #expect(plan.warnings.contains { $0.hasSuffix("name only that one") } != waiting.isEmpty)
+    #expect(plan.warnings.contains { $0.hasSuffix("name only that host") } != waiting.isEmpty)
     let counts = plan.steps.filter { $0.action == .noteReplicas(isRepair: false) }
     #expect(counts.flatMap(\.hosts) == waiting)
   }
@@ -122,7 +122,7 @@ import Values
       try steps(RebootRequest(hosts: ["b"])) == [
         "b wait until etcd has quorum without it", "ac wait until the API server is ready",
         "b reboot", "b wait until etcd is healthy", "b wait until the API server is ready",
-        "b wait until it is no worse than before",
+        "b wait until it passes its health check",
       ]
     )
   }
@@ -154,7 +154,7 @@ import Values
     observedState.baselines["z"] = Baseline(.reboot)
     observedState.baselines["z"]?.harms = ["it burns"]
     #expect(
-      try steps(RebootRequest(hosts: ["x"])).first == "z wait until it is no worse than before"
+      try steps(RebootRequest(hosts: ["x"])).first == "z wait until it passes its health check"
     )
     #expect(try reboots().first == "z")
   }
@@ -181,7 +181,7 @@ import Values
     observedState.cluster.upgrade.between.command = "healthy"
     for host in ["x", "y", "z"] { observedState.baselines[host] = Baseline(.spec) }
     for host in ["y", "z"] { observedState.baselines[host]?.harms = ["it burns"] }
-    let hint = "y, z: upgrade.between must hold first; to repair a harmed host, name only that one"
+    let hint = "y, z: upgrade.between must pass first; to repair a broken host, name only that host"
     #expect(try Planner.plan(RebootRequest(), observedState).warnings.contains(hint))
 
     let plan = try Planner.plan(RebootRequest(hosts: ["y"]), observedState)

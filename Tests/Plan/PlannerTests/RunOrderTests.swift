@@ -345,7 +345,7 @@ import Foundation
             a: send the binaries
             cp: wait until all nodes are connected
             a: drain, change, wait until the node is registered, the node is Ready again,
-              it is no worse than before, uncordon, wait until the pods are ready again
+              it passes its health check, uncordon, wait until the pods are ready again
 
         At the end
             a: wait until the node is Ready

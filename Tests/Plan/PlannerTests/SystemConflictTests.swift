@@ -19,7 +19,7 @@ extension HostConflictTests {
     ("lacks-memory-cgroup yes", .refuses("`cgroup_enable=memory`")), ("page-kib 16", .nothing),
     ("reboots-itself yes", .warns("mask --now locksmithd")),
     ("noexec /opt/cni/bin /opt", .refuses("`mount -o remount,exec /opt`")),
-    ("noexec /usr/local/bin /usr/local", .refuses("cannot run programs in /usr/local/bin")),
+    ("noexec /usr/local/bin /usr/local", .refuses("cannot run binaries in /usr/local/bin")),
     (dropping, .refuses("`iptables-legacy -I FORWARD -s 10.244.0.0/16 -j ACCEPT`")),
     (dropping + "\nother-accepts 10.244.0.0/24", .refuses("iptables-legacy")),
     (dropping + "\nother-accepts 10.0.0.0/8", .nothing),

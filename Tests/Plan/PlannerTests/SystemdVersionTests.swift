@@ -29,7 +29,7 @@ struct SystemdVersionTests {
     facts.systemdVersion = found
     let fault = Preflight.faults(cluster: cluster, facts: ["a": facts])
       .first { $0.what.contains("systemd") }
-    #expect(fault?.what == needed.map { "needs systemd \($0) or newer as process 1" })
+    #expect(fault?.what == needed.map { "needs systemd \($0) or newer as PID 1" })
     let remedy: String = fault.map { "\($0)" } ?? ""
     #expect(remedy.contains("EOS 4.21") == (needed == 197), "\(remedy)")
   }

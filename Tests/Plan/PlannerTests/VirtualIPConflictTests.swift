@@ -33,7 +33,7 @@ import Values
   }
 
   @Test func theVirtualIPCannotBecomeTheEndpointAtOnce() throws {
-    try HostConflictTests.expect(.refuses("nodes would lose the API"), "", other: Self.holder) {
+    try HostConflictTests.expect(.refuses("nodes would lose API access"), "", other: Self.holder) {
       $0.controlPlane.endpoint = Endpoint(host: "192.0.2.10")
     }
   }

@@ -102,7 +102,7 @@ import Values
     let sandbox = try await Sandbox()
     let binary = try await Self.publish(in: sandbox, as: Digest(of: "another"))
     let reports = try await Self.download(binary, in: sandbox)
-    #expect(reports == [.failed("a download has another digest")])
+    #expect(reports == [.failed("a download has the wrong digest")])
     #expect(!sandbox.exists(HostScript.cachePath(Self.content)))
   }
 }

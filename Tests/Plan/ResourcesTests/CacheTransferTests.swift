@@ -73,8 +73,8 @@ import Values
   }
 
   @Test(arguments: [
-    ("http://127.0.0.1/whole", "a download has another digest"),
-    ("http://127.0.0.1/all.tgz#bin/two", "a download has another digest"),
+    ("http://127.0.0.1/whole", "a download has the wrong digest"),
+    ("http://127.0.0.1/all.tgz#bin/two", "a download has the wrong digest"),
     ("http://127.0.0.1/all.tgz#bin/none", "it cannot unpack an archive"),
     ("http://127.0.0.1/none", "the site answers with an error"),
     ("http://127.0.0.1:81/whole", "there is no connection"),

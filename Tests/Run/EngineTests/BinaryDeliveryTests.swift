@@ -15,7 +15,7 @@ struct BinaryDeliveryTests {
 
   @Test(
     arguments: [
-      (.download, "abc", "", "", "a, b, c: downloaded the programs"),
+      (.download, "abc", "", "", "a, b, c: downloaded the binaries"),
       (.download, "a", "", "", "2 of 2 hosts copied binaries from a"),
       (
         .download, "", "", "b",

@@ -102,7 +102,7 @@ import Values
       }
       #expect(try await warning(server.port) == nil)
       let refusal = try await #require(throws: Failure.self) { try await warning(6443) }
-      #expect(refusal.what.contains("would leave port 6443"))
+      #expect(refusal.what.contains("would stop listening on port 6443"))
       #expect(refusal.remedy?.contains("controlPlane.apiPort to 6443") == true)
       var cluster = check.cluster
       cluster.controlPlane.apiPort = 6443

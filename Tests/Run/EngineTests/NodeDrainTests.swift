@@ -333,7 +333,7 @@ import Values
         blocked: ["x/web": "its budget"]
       )
     }
-    let end = "these pods have no controller, so they end with their node: x/alone"
+    let end = "these pods have no controller, so they are deleted with their node: x/alone"
     #expect(moves(ending: ["a"]).warnings.contains(end))
     let moves = moves(ending: [])
     #expect(moves.leaving["a"]?.map(\.name) == ["web"] && moves.leaving["c"] == nil)
@@ -341,8 +341,14 @@ import Values
       moves.warnings == [
         "these pods have no controller, so they stay on their node and may restart: x/alone",
         "these pods lose the data in their emptyDir volumes: x/cache",
-        "these pods may not leave their node now, and the drain waits for them unless --tolerate names their workload: x/web (its budget)",
-        "the other nodes have too little room for the pods of a: some will wait until their node is back",
+        """
+        these pods cannot be evicted now, and the drain waits for them unless --tolerate names \
+        their workload: x/web (its budget)
+        """,
+        """
+        the other nodes have too little capacity for the pods of a: some will stay Pending until \
+        their node is back
+        """,
       ]
     )
   }

@@ -80,8 +80,8 @@ import Foundation
     let warnings = try Planner.plan(observedState, restoring: record, proof, at: now).warnings
     #expect(
       warnings.filter { $0.contains("has stopped") } == [
-        "x takes pods after the restore, although a run has stopped there: it burns; "
-          + "unless that is over, drain it afterwards"
+        "x is schedulable after the restore, although a run has stopped there: it burns; "
+          + "unless that is resolved, drain it afterwards"
       ]
     )
   }

@@ -191,7 +191,7 @@ import Values
         simulated: ClusterClients.answering(["/api/v1/pods": pods])
       )
       observedState = try await Consequences(clients: clients).added(to: observedState)
-      let named = observedState.warnings.filter { $0.hasPrefix("these static pods end") }
+      let named = observedState.warnings.filter { $0.hasPrefix("these static pods will stop") }
         .compactMap { $0.split(separator: ": ").last.map(String.init) }
       #expect(named == ending)
     }

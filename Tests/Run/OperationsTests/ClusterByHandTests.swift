@@ -149,12 +149,13 @@ import Values
       text: "/etc/systemd/a.conf"
     ),
     Obstacle(
-      testDescription: "encrypts what Kubewright's could not read: resources: secrets, configmaps",
+      testDescription:
+        "encrypts data that Kubewright's API server could not read: resources: secrets, configmaps",
       file: "encryption",
       text: encryption(resources: "secrets, configmaps")
     ),
     Obstacle(
-      testDescription: "encrypts what Kubewright's could not read: kms",
+      testDescription: "encrypts data that Kubewright's API server could not read: kms",
       file: "encryption",
       text: encryption(provider: "kms")
     ),

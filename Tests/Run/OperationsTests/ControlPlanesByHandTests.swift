@@ -147,12 +147,12 @@ import Values
     ),
     Obstacle(
       testDescription:
-        "its etcd announces http://10.0.0.2:2380 to its peers, not https://10.0.0.2:2380",
+        "its etcd advertises http://10.0.0.2:2380 to its peers, not https://10.0.0.2:2380",
       file: "service:etcd",
       text: words("/k/etcd --data-dir=/k/data --initial-advertise-peer-urls=http://10.0.0.2:2380")
     ),
     Obstacle(
-      testDescription: "its etcd accepts peers of another CA",
+      testDescription: "its etcd accepts peers from a CA other",
       file: "etcd-peers.crt",
       text: "another"
     ),

@@ -183,7 +183,7 @@ import Values
       "pod:kube-vip": Self.pod("kube-vip", ["--arp"]) + volume
     ])
     let warning =
-      "which the static pod kube-vip uses: \(path); give it an account of its own on host-1"
+      "which the static pod kube-vip uses: \(path); give it its own service account on host-1"
     let losses = try cluster.losses(cluster.spec())
     #expect(losses.map { $0.contains(warning) } == (expires ? [true] : []), "\(losses)")
   }
@@ -274,13 +274,13 @@ import Values
         "\n    volumeMounts: [{name: a, mountPath: /data}]\n  volumes: [{name: a, hostPath: {path: /data}}]"
       return try cluster(others: ["pod:etcd": pod("etcd", ["--data-dir=/data"]) + volume])
     },
-    Obstacle("its API server announces 10.9.9.9, but its node has the address 10.0.0.1") {
+    Obstacle("its API server advertises 10.9.9.9, but its node has the address 10.0.0.1") {
       try cluster(apiServer: apiFlags + ["--advertise-address=10.9.9.9"])
     },
     Obstacle("host-2: has static pods, which only control planes can have: agent") {
       try cluster(worker: ["pod:agent": pod("agent", ["--now"])])
     },
-    Obstacle("which start when the originals end: etcd.yaml.backup") {
+    Obstacle("which start when the originals are removed: etcd.yaml.backup") {
       try cluster(others: ["pod:etcd.yaml.backup": pod("etcd", ["--name=one"])])
     },
     Obstacle(
@@ -290,7 +290,7 @@ import Values
         "service:kubelet": "kubelet\0--node-ip=10.0.0.2\0--cloud-provider=aws"
       ])
     },
-    Obstacle("some programs turn the feature gate TTLAfterFinished on, and others off") {
+    Obstacle("some components turn the feature gate TTLAfterFinished on, and others off") {
       try cluster(
         apiServer: apiFlags + ["--feature-gates=TTLAfterFinished=true"],
         worker: [

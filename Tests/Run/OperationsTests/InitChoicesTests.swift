@@ -217,7 +217,7 @@ import Values
     #expect(all.contains("host-1: is the same machine as host-1"))
 
     let behindNAT = try (1...2).map { try Self.host($0, ["eth0 10.0.2.15/24"]) }
-    #expect(Self.error(behindNAT).contains("host-2: has no address that only this host has"))
+    #expect(Self.error(behindNAT).contains("host-2: has no unique address that the other hosts"))
     let mixed = try [first, Self.host(2, ["eth0 2001:db8::2/64"])]
     #expect(Self.error(mixed).contains("others only IPv6"))
     let routes = ["10.0.0.0/8", "172.16.0.0/12", "198.18.0.0/15", "100.64.0.0/10"]

@@ -135,8 +135,8 @@ import Foundation
     ("no", ":", "cannot read"),
     ("a.db", "rm a.state", "--from HOST --snapshot"),
     ("a.state", "rm a.db", "download its snapshot"),
-    ("a.db", "mv a.db b; mv a.state a.db; mv b a.state", "a.state is a snapshot"),
-    ("a.db", "cp a.state a.db", "does not begin like one"),
+    ("a.db", "mv a.db b; mv a.state a.db; mv b a.state", "a.state is an etcd snapshot"),
+    ("a.db", "cp a.state a.db", "does not have a snapshot header"),
     ("a.db", "head -c 40 a.db >b; mv b a.db", "cut off"),
     ("a.db", "head -c 900 a.state >b; mv b a.state", "a.state is damaged"),
   ])

@@ -48,9 +48,9 @@ import Foundation
     let lines = try SavedFiles(in: backup.path, besideSpec: new.path + "/my/c.yaml").bringBack()
     #expect(
       lines == [
-        "lost is back, from the backup", "deep/lost is back, from the backup",
+        "lost was restored from the backup", "deep/lost was restored from the backup",
         "../outside is missing; the backup has it in its directory files",
-        "word is back, from the backup", "phrase is back, from the backup",
+        "word was restored from the backup", "phrase was restored from the backup",
       ]
     )
     let texts = ["my/lost", "my/deep/lost", "my/edited", "outside"].map { name in

@@ -38,12 +38,12 @@ import Values
     // Kata of Fedora and RHEL boots the host's own kernel file.
     (
       own, "kernel: \(host) other\n", true,
-      "on a kernel of its own, \(host) with another boot ID than the host's"
+      "on a separate kernel, \(host) with another boot ID than the host's"
     ),
     // A process can choose what uname tells it.
     (own, "kernel: 2.6.61 boot\n", false, "untrusted pod on the host's kernel \(host)"),
     // Without a boot ID, the releases are compared.
-    (own, "kernel: 4.4.0\n", true, "on a kernel of its own, 4.4.0; the host's is \(host)"),
+    (own, "kernel: 4.4.0\n", true, "on a separate kernel, 4.4.0; the host's is \(host)"),
     (own, "kernel: \(host)\n", false, "untrusted pod on the host's kernel \(host)"),
     (shared, "kernel: \(host) boot", true, "on the host's kernel \(host), as the spec says"),
     (
@@ -53,7 +53,7 @@ import Values
     // The machine prints messages of its own.
     (
       own, "[    1.0] booting\r\nkernel: 6.1.62 other\r\npower down\r\n", true,
-      "on a kernel of its own, 6.1.62; the host's is \(host)"
+      "on a separate kernel, 6.1.62; the host's is \(host)"
     ),
     (nil, "", false, "the pod did not report its kernel"),
     (own, "sh: uname: not found\n", false, "the pod did not report its kernel"),

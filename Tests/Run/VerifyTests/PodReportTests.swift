@@ -26,7 +26,7 @@ import Testing
     ),
     (
       "pod a ok\npod b ok\ndial itself failed\netcd a failed\nservice servers ok b\nend", 2,
-      "not reachable, so the checks of etcd prove nothing"
+      "not reachable, so the checks of etcd are inconclusive"
     ),
     (
       "pod a ok\npod b ok\ndial itself ok\netcd a ok\nservice servers ok b\nend", 3,

@@ -138,11 +138,11 @@ import Values
     #expect(details["pod on a"] == "ok: running, 10.244.0.1")
     #expect(
       details["pod on b"] == "FAILED: the pod server-b is Pending: b is not Ready any more; "
-        + "services and DNS were not tried from there"
+        + "services and DNS were not tested from there"
     )
     #expect(
       details["pod on c"]
-        == "FAILED: the node is not Ready; services and DNS were not tried from there"
+        == "FAILED: the node is not Ready; services and DNS were not tested from there"
     )
     #expect(details["scheduler places a pod"]?.hasPrefix("ok") == true)
     #expect(details["node containers on a"] != nil && details["node containers on b"] == nil)

@@ -12,8 +12,8 @@ struct ArtifactsCheckCommand: ConsoleCommand {
     abstract: "Ask the download sites and registries whether they have what a cluster needs.",
     discussion: """
       It downloads only pinned files whose source publishes no SHA-256 checksum, and keeps none. \
-      It exits with 1 if something is missing, a site cannot be asked, or a file has another \
-      digest than its pin; with --all, also if an image has.
+      It exits with 1 if something is missing, a site cannot be reached, or a file does not \
+      match its pinned digest; --all checks the digests of images too.
       """
   )
 
@@ -63,8 +63,8 @@ struct ArtifactsCheckCommand: ConsoleCommand {
     )
     func count(_ state: Availability.State) -> Int { results.count { $0.state == state } }
     await console.say(
-      "\(count(.found)) found, \(count(.differs)) with another digest, \(count(.missing)) missing, "
-        + "\(count(.unknown)) could not be asked"
+      "\(count(.found)) found, \(count(.differs)) with a different digest, \(count(.missing)) "
+        + "missing, \(count(.unknown)) could not be checked"
     )
     // Nodes pull images by their tags, so another digest does not stop them.
     let refused: Int = results.count { $0.state == .differs && (all || !$0.name.contains(":")) }

@@ -199,7 +199,7 @@ struct ArtifactsBundleCommand: ConsoleCommand {
     commandName: "bundle",
     abstract: "Write one file with everything that a cluster's hosts need.",
     discussion: """
-      For places without a network: copy the file there, and install from it with \
+      For air-gapped sites: copy the file there, and install from it with \
       spec.artifacts.sources: [{bundle: FILE}]. Packages of the distribution are not in it.
       """
   )
@@ -246,7 +246,7 @@ extension Architecture: ExpressibleByArgument {}
 struct ArtifactsNewestCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "newest",
-    abstract: "Print the newest Kubernetes release that this computer can download or build."
+    abstract: "Print the newest Kubernetes release that this machine can download or build."
   )
 
   func run(_ console: Console) async throws {

@@ -17,7 +17,7 @@ import Foundation
 struct AdoptCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "adopt",
-    abstract: "Take over a cluster of kubeadm or kubespray, or one made by hand.",
+    abstract: "Take over a cluster built with kubeadm, with kubespray or by hand.",
     discussion: """
       Name all its hosts. This writes a spec that describes the cluster, and copies its keys to the \
       state directory; the hosts stay as they are. `kubewright plan` then shows what `up` would change: \

@@ -18,7 +18,7 @@ struct BackupCommand: ConsoleCommand {
     commandName: "backup",
     abstract: "Save etcd, the keys and the spec in one encrypted file.",
     discussion: """
-      `kubewright restore` brings the cluster back from it, also on new hosts. Keep the manifests \
+      `kubewright restore` restores the cluster from it, even on new hosts. Keep the manifests \
       and charts that the spec names elsewhere. The file has the format of age, \
       so you can open it without Kubewright, outside git: age --decrypt FILE | tar --extract --gzip
       """

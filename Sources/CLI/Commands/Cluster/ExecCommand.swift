@@ -31,7 +31,10 @@ struct ExecCommand: ConsoleCommand {
   )
   var words: [String] = []
 
-  @Option(name: .customLong("group"), help: ArgumentHelp("Only its hosts.", valueName: "name"))
+  @Option(
+    name: .customLong("group"),
+    help: ArgumentHelp("Only hosts in this group.", valueName: "name")
+  )
   var groups: [String] = []
 
   @Option(

@@ -34,7 +34,7 @@ struct ExplainCommand: ConsoleCommand {
   @Argument(
     parsing: .allUnrecognized,
     help: ArgumentHelp(
-      "A path, a line of a plan, a flag (with its program before it, if several have it), or a "
+      "A path, a line of a plan, a flag (with its component before it, if several have it), or a "
         + "field.",
       valueName: "path|flag"
     )

@@ -26,7 +26,7 @@ struct InitCommand: ConsoleCommand {
         kubewright init ubuntu@192.0.2.11 ubuntu@node-2:2222 'ubuntu@[2001:db8::13]:22'
 
       With --from, it converts the files of k0sctl, kubeadm, k3s, RKE2 or kubespray, names what it \
-      cannot carry over, and logs in nowhere. If the files list no hosts, name them too.
+      cannot carry over, and connects to no host. If the files list no hosts, name them too.
 
         kubewright init --from k0sctl.yaml
         kubewright init --from server.yaml --from agent.yaml ubuntu@node-1 ubuntu@node-2

@@ -18,8 +18,8 @@ struct KubeconfigCommand: ConsoleCommand {
     commandName: "kubeconfig",
     abstract: "Print a kubeconfig, or add the administrator's to kubectl's.",
     discussion: """
-      No host is contacted: the credentials are in the state directory. For an EKS cluster the file \
-      names this program, which gets tokens for your AWS credentials.
+      No host is contacted: the credentials are in the state directory. For an EKS cluster the \
+      file names this binary, which gets tokens for your AWS credentials.
 
         kubewright kubeconfig --merge                  # adds a context to ~/.kube/config
         kubewright kubeconfig > my-cluster.kubeconfig  # a file for KUBECONFIG
@@ -43,8 +43,8 @@ struct KubeconfigCommand: ConsoleCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Make a certificate for this user, who has only the rights that you bind to the name or "
-        + "its groups. It cannot be revoked.",
+      "Issue a certificate for this user, who has only the permissions that you bind to the name "
+        + "or its groups. It cannot be revoked.",
       valueName: "name"
     )
   )
@@ -115,9 +115,13 @@ struct KubeconfigCommand: ConsoleCommand {
     )
     await console.out(kubeconfig.revealText())
     for name in [user] + groups where name.hasPrefix("system:") {
-      await console.say("warning: \(name) is a name of Kubernetes, and may have wide rights")
+      await console.say(
+        "warning: \(name) is reserved by Kubernetes, and may have broad permissions"
+      )
     }
     guard let end = certificate?.notAfter.ISO8601Format() else { return }
-    await console.say("the certificate of \(user) expires at \(end), and cannot be revoked before")
+    await console.say(
+      "the certificate of \(user) expires at \(end), and cannot be revoked before then"
+    )
   }
 }

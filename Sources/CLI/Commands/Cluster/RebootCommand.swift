@@ -11,7 +11,7 @@ struct RebootCommand: ConsoleCommand {
     discussion: """
       Waits until each host works again, and stops at the first one that does not. After an \
       interruption or an error, run the same command again: it continues where it stopped. It \
-      applies no edit of the spec.
+      does not apply spec changes.
       """
   )
 

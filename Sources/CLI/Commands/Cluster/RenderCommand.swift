@@ -11,14 +11,14 @@ struct RenderCommand: ConsoleCommand {
     commandName: "render",
     abstract: "Write everything that each host should have to a directory, and change no host.",
     discussion: """
-      DIR/hosts/NAME/rootfs has the files as on the host, and DIR/hosts/NAME/apply.sh is the script \
-      that up would send. Facts about the hosts come from the state directory, where up records them, \
-      from --facts, or else from the hosts. The output holds secrets. If the state directory has no \
-      keys yet, those in the output are samples, and are not kept.
+      DIR/hosts/NAME/rootfs has the files as on the host, and DIR/hosts/NAME/apply.sh is the \
+      script that up would send. Facts about the hosts come from the state directory, where up \
+      records them, from --facts, or else from the hosts. The output holds secrets. If the state \
+      directory has no keys yet, those in the output are samples, and are not kept.
 
       With --format cloud-init, DIR/groups/NAME has the user data of each group with `join`, for \
-      cloud-init and as plain sh. For EKS, DIR/hosts/NAME/user-data makes EC2 instances \
-      workers: at every boot, they run `kubewright up` for themselves. They fetch the static program \
+      cloud-init and as plain sh. For EKS, DIR/hosts/NAME/user-data makes EC2 instances workers: \
+      at every boot, they run `kubewright up` for themselves. They fetch the static binary \
       (scripts/static builds it) from a mirror of the spec or from --program, and check its digest.
       """
   )

@@ -9,7 +9,7 @@ import Spec
 struct ReportCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "report",
-    abstract: "Write a web page about the cluster, for people who look after it.",
+    abstract: "Write an HTML report about the cluster for its operators.",
     discussion: """
       The page shows hosts, certificates, differences from the spec, the last changes, and the \
       results of the CIS benchmark. It is one file without secrets.

@@ -17,15 +17,15 @@ import Foundation
 struct RestoreCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "restore",
-    abstract: "Bring a cluster back from a backup, a snapshot, or one surviving member of etcd.",
+    abstract: "Restore a cluster from a backup, a snapshot, or one surviving etcd member.",
     discussion: """
-      Works on the same hosts, and on new ones with other names and addresses: edit the spec first. \
-      It proves the data while the cluster runs, shows a plan, and asks. Everything in the API \
-      that is newer than the data is lost. Pods on living hosts run on.
+      Works on the same hosts, and on new ones with other names and addresses: edit the spec \
+      first. It validates the data while the cluster runs, shows a plan, and asks. Everything in \
+      the API that is newer than the data is lost. Pods on surviving hosts keep running.
 
-        kubewright restore my-cluster.backup   # also brings back the spec and the keys
+        kubewright restore my-cluster.backup   # also restores the spec and the keys
         kubewright restore etcd-DATE.db        # likewise, beside its etcd-DATE.state
-        kubewright restore --from node-2       # the others are lost for good
+        kubewright restore --from node-2       # the others are permanently lost
         kubewright restore --from node-2 \\
           --snapshot /var/lib/etcd-snapshots/etcd-20261218T155103Z.db
 
@@ -59,16 +59,16 @@ struct RestoreCommand: ConsoleCommand {
   )
   var snapshot: String?
 
-  @Flag(help: "Bring back only the state directory, and leave the hosts and their data alone.")
+  @Flag(help: "Restore only the state directory, and leave the hosts and their data alone.")
   var keysOnly = false
 
-  @Flag(help: "Prove the data and show the plan, but change nothing.")
+  @Flag(help: "Validate the data and show the plan, but change nothing.")
   var dryRun: Bool = false
 
-  @Flag(help: "Begin anew, although the last restore was the same; this discards later writes.")
+  @Flag(help: "Start over, even if the last restore was the same; this discards later writes.")
   var again: Bool = false
 
-  @Flag(help: "Bring the previous data back, while a restore has stopped the cluster.")
+  @Flag(help: "Roll back an unfinished restore that has stopped the cluster.")
   var undo: Bool = false
 
   @OptionGroup var spec: SpecOptions
@@ -126,9 +126,9 @@ struct RestoreCommand: ConsoleCommand {
         try Checkout(ofSpec: spec.path).ignoreSecrets()
         try FileManager.default.copyItem(atPath: "\(folder)/cluster.yaml", toPath: spec.path)
         await console.say(
-          "\(spec.path) is back, from the backup. The cluster is not restored yet. If the hosts "
-            + "have other addresses now, edit them and controlPlane.endpoint. Then run the same "
-            + "command again."
+          "\(spec.path) was restored from the backup. The cluster is not restored yet. If the "
+            + "hosts have other addresses now, edit them and controlPlane.endpoint. Then run the "
+            + "same command again."
         )
         return
       }
@@ -142,7 +142,7 @@ struct RestoreCommand: ConsoleCommand {
             keepsMachines: true
           )
         }
-        await console.say("the keys are back in \(session.state.path); see `kubewright plan`")
+        await console.say("the keys were restored to \(session.state.path); see `kubewright plan`")
       }
     }
   }
@@ -170,11 +170,11 @@ struct RestoreCommand: ConsoleCommand {
         if case .applied = outcome, let secret, let folder, try session.state.shared() == nil {
           // An error would make people repeat a restore that has succeeded.
           do { try await SharedState(session).resume(from: folder, passphrase: secret) } catch {
-            await console.say("warning: `kubewright state share` is still to do: \(error)")
+            await console.say("warning: you still need to run `kubewright state share`: \(error)")
           }
         }
         if let warning = try session.keylessCopies() { await console.say(warning) }
-        return try await outcome.report(.text, console, achieved: "has brought the data back")
+        return try await outcome.report(.text, console, achieved: "has restored the data")
       }
       try await operation.dryRun { await console.out(plan: RestoreText.render($0)) }
       await console.say("this was a dry run: nothing was changed")
@@ -185,7 +185,7 @@ struct RestoreCommand: ConsoleCommand {
     try await spec.session(console, addresses: .restoring(backup: nil)) { session in
       try await UndoOperation(session, timeout: spec.healthLimit).run { steps in
         for line in StepText.lines(steps) { await console.say(line) }
-        try await console.require("Bring the previous data of \(session.cluster.name) back?", yes)
+        try await console.require("Roll \(session.cluster.name) back to its previous data?", yes)
       }
     }
   }

@@ -28,7 +28,7 @@ struct UpCommand: ConsoleCommand {
   @Option(name: .shortAndLong, help: "Print text, or the applied plan as json.")
   var output: OutputFormat = .text
 
-  @Flag(help: "Skip the checks at the end, and those on nodes that kube-proxy leaves.")
+  @Flag(help: "Skip the checks at the end, and those on nodes where kube-proxy is removed.")
   var noVerify = false
 
   @Flag(name: .shortAndLong, help: "List each change of new hosts, instead of an overview.")

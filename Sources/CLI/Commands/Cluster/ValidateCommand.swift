@@ -52,7 +52,7 @@ struct SchemaCommand: ConsoleCommand {
     abstract: "Print the JSON Schema of cluster.yaml, for editors that complete and check it."
   )
 
-  @Flag(help: "Print the reference of cluster.yaml for people instead.")
+  @Flag(help: "Print the reference of cluster.yaml as Markdown instead.")
   var markdown = false
 
   func run(_ console: Console) async throws {

@@ -24,7 +24,7 @@ struct VersionsCommand: ConsoleCommand {
 
   @OptionGroup var arguments: SpecArguments
 
-  @Flag(help: "Ask no site.")
+  @Flag(help: "Do not contact any download site.")
   var offline = false
 
   @Option(name: .shortAndLong, help: "text or json.")

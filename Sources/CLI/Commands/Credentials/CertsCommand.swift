@@ -55,8 +55,8 @@ private struct RenewCommand: ConsoleCommand {
     abstract: "Renew certificates now, for the same keys.",
     discussion: """
       Services that do not read the new certificates by themselves restart, host by host. \
-      `kubewright up` does all this in time. With --due, it renews only what is due, asks nothing, \
-      and applies no edit of the spec, so that a timer can run it.
+      `kubewright up` does all this in time. With --due, it renews only what is due, never \
+      prompts, and does not apply spec changes, so that a timer can run it.
       """
   )
 
@@ -67,7 +67,10 @@ private struct RenewCommand: ConsoleCommand {
 
   @OptionGroup var spec: SpecOptions
 
-  @Flag(help: "Renew those with less than a third of their lifetime left, and change nothing else.")
+  @Flag(
+    help:
+      "Renew certificates with less than a third of their lifetime left, and change nothing else."
+  )
   var due = false
 
   @OptionGroup var options: RotationOptions
@@ -119,7 +122,7 @@ private struct RenewCommand: ConsoleCommand {
 private struct RotateAuthorityCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "rotate-ca",
-    abstract: "Replace a certificate authority while the cluster works.",
+    abstract: "Replace a certificate authority while the cluster keeps running.",
     discussion: """
       First, all components trust both CAs. Then the new one signs certificates with new keys. \
       Finally, the old one is removed. Services restart meanwhile, host by host. For the cluster's CA, all \
@@ -131,7 +134,7 @@ private struct RotateAuthorityCommand: ConsoleCommand {
 
   static let runName: String? = "certs rotate-ca"
 
-  @Argument(help: "Which one: cluster, etcd or front-proxy.")
+  @Argument(help: "The CA to replace: cluster, etcd or front-proxy.")
   var name: AuthorityName
 
   @OptionGroup var spec: SpecOptions

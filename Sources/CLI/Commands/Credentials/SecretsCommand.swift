@@ -19,7 +19,7 @@ private struct RotateKeyCommand: ConsoleCommand {
     abstract: "Encrypt all secrets with a new key, and retire the old one.",
     discussion: """
       API servers restart three times, one at a time. If the command is interrupted, run it again. \
-      The old key stays in the state directory, for restores. It ends with a snapshot of etcd.
+      The old key stays in the state directory, for restores. It ends with an etcd snapshot.
       """
   )
 

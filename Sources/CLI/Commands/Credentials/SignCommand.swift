@@ -7,7 +7,7 @@ import Values
 struct SignCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "sign",
-    abstract: "Sign the certificate signing requests that somebody has approved.",
+    abstract: "Sign approved certificate signing requests.",
     discussion: """
       The key of the cluster's CA stays on this machine. With `pki.requestSigner: \
       controller-manager` in the spec, the cluster signs requests by itself.

@@ -8,7 +8,7 @@ import Spec
 struct TokensCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "tokens",
-    abstract: "Replace the key that signs the tokens of service accounts.",
+    abstract: "Replace the key that signs service account tokens.",
     subcommands: [RotateTokenKeyCommand.self]
   )
 }
@@ -18,10 +18,10 @@ private struct RotateTokenKeyCommand: ConsoleCommand {
     commandName: "rotate-key",
     abstract: "Give all service accounts new tokens, and make the old ones invalid.",
     discussion: """
-      API servers restart three times, one at a time, and all workloads once, because programs read \
-      their token when they start. Tokens in secrets are replaced at once, so give programs outside \
-      the cluster the new ones. Kubernetes must be 1.21 or later. If the command is interrupted, run \
-      it again.
+      API servers restart three times, one at a time, and all workloads once, because applications \
+      read their token when they start. Tokens in secrets are replaced at once, so give clients \
+      outside the cluster the new ones. Kubernetes must be 1.21 or later. If the command is \
+      interrupted, run it again.
       """
   )
 

@@ -9,7 +9,7 @@ import Spec
 struct EtcdCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "etcd",
-    abstract: "Show the members of etcd and their snapshots, and free space.",
+    abstract: "Show the etcd members and their snapshots, and free space.",
     subcommands: [
       MembersCommand.self, SnapshotsCommand.self, SnapshotCommand.self, DefragmentCommand.self,
     ]

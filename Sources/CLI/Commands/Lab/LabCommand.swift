@@ -18,7 +18,7 @@ import Foundation
 struct LabCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(
     commandName: "lab",
-    abstract: "Run disposable test hosts on this computer.",
+    abstract: "Run disposable test hosts on this machine.",
     subcommands: [
       LabUpCommand.self, LabDownCommand.self, LabStatusCommand.self, LabExecCommand.self,
       LabRebootCommand.self, LabKillCommand.self, LabCutCommand.self, LabMendCommand.self,
@@ -112,7 +112,7 @@ struct LabUpCommand: ConsoleCommand {
       guard yes else {
         throw Failure(
           .preflight,
-          "this computer does not have everything that a lab needs",
+          "this machine does not have everything that a lab needs",
           why: missing.map(\.description).joined(separator: "\n"),
           remedy: "install the missing packages yourself, or pass --yes"
         )
@@ -242,7 +242,7 @@ struct LabSpecCommand: ConsoleCommand {
 
   @Option(
     name: .customLong("kubernetes"),
-    help: "The Kubernetes version; by default the newest that this computer can download or build."
+    help: "The Kubernetes version; by default the newest that this machine can download or build."
   )
   var version: String?
 

@@ -57,7 +57,7 @@ private struct PullCommand: ConsoleCommand {
 private struct RecoverCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "recover",
-    abstract: "Take a running cluster back after its state directory is lost.",
+    abstract: "Regain access to a running cluster after its state directory is lost.",
     discussion: """
       It needs only the spec and SSH. It reads the keys of tokens and Secrets from the control \
       planes, and replaces the CAs. Services restart host by host, and all workloads once. Data and \
@@ -69,7 +69,7 @@ private struct RecoverCommand: ConsoleCommand {
 
   @OptionGroup var arguments: SpecArguments
 
-  @Flag(help: "End the shared state on the hosts, because nobody can pull it.")
+  @Flag(help: "Discard the shared state on the hosts, because nobody can pull it.")
   var lostPassphrase: Bool = false
 
   @Flag(name: .shortAndLong, help: "Replace the CAs without asking.")
@@ -97,7 +97,7 @@ private struct RecoverCommand: ConsoleCommand {
       guard let summary = leftOut.summary else { return }
       await leftOut.show(console)
       await console.say("error: \(summary)")
-      throw Incomplete(achieved: "has taken the cluster back")
+      throw Incomplete(achieved: "has recovered access to the cluster")
     }
   }
 }

@@ -145,7 +145,7 @@ actor Console {
       .step,
       "cannot write to standard output",
       why: "\(outputError)",
-      remedy: "the output is incomplete: check the file or the program that takes it"
+      remedy: "the output is incomplete: check the file or the process that reads it"
     )
   }
 

@@ -49,7 +49,9 @@ final class Interrupts: Sendable {
   private func noteKey() {
     guard let since = first.withLock({ $0 }) else {
       first.withLock { $0 = .now }
-      queue.asyncAfter(deadline: .now() + 1) { Self.say("stopping; Ctrl-C again ends at once") }
+      queue.asyncAfter(deadline: .now() + 1) {
+        Self.say("stopping; press Ctrl-C again to exit immediately")
+      }
       return
     }
     guard .now - since >= Self.echo else { return }

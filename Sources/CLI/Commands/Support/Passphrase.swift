@@ -32,7 +32,7 @@ struct PassphraseOptions: ParsableArguments {
     guard !passphrase.reveal().contains(0) else {
       throw Failure(.invalidInput, "the passphrase has a NUL character", remedy: UserText.nulAdvice)
     }
-    guard try passphraseFile != nil || read("the same again: ") == passphrase else {
+    guard try passphraseFile != nil || read("repeat the passphrase: ") == passphrase else {
       throw Failure(.invalidInput, "the two passphrases differ")
     }
     return passphrase
@@ -63,7 +63,7 @@ struct PassphraseOptions: ParsableArguments {
     guard let passphrase = try Prompt.secret(prompt) else {
       throw Failure(
         .invalidInput,
-        "this needs a passphrase, but standard input is not a terminal",
+        "a passphrase is required, but standard input is not a terminal",
         remedy: "pass --passphrase-file"
       )
     }

@@ -53,9 +53,9 @@ actor Progress {
     case .transferring(let transfer):
       let verb =
         switch transfer.way {
-        case .download: "downloading programs on"
-        case .upload: "sending programs to"
-        case .copy: "copying programs to"
+        case .download: "downloading binaries on"
+        case .upload: "sending binaries to"
+        case .copy: "copying binaries to"
         }
       await console.status(
         "\(verb) \(counted(transfer.hosts, "host")): \(transfer.done >> 20) of "

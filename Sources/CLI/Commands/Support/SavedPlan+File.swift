@@ -25,7 +25,7 @@ extension SavedPlan {
       throw Failure(
         .invalidInput,
         "a newer Kubewright has written \(file)",
-        remedy: "apply a plan with the program that saved it"
+        remedy: "apply a plan with the Kubewright version that saved it"
       )
     }
     do {

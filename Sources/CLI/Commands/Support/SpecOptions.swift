@@ -92,7 +92,7 @@ struct SpecOptions: ParsableArguments {
   private func checkOptions(_ console: Console) async throws {
     if Set(files).count > 1 {
       await console.say(
-        "warning: only the last -f counts, which is \(path); to merge specs, name the base in its "
+        "warning: only the last -f is used, which is \(path); to merge specs, name the base in its "
           + "key `extends` (docs/environments.md)"
       )
     }
@@ -283,7 +283,7 @@ struct FactsOption: ParsableArguments {
   /// - Throws: `Failure` (`invalidInput`) if the file cannot be read.
   func read() throws -> HostFacts? {
     guard let facts else { return nil }
-    let remedy = "copy one from a state folder: .kubewright/NAME/facts/HOST.json"
+    let remedy = "copy one from a state directory: .kubewright/NAME/facts/HOST.json"
     let text = try UserFile.text(facts, limit: .spec, what: "facts", remedy: remedy)
     do {
       return try JSONDecoder().decode(HostFacts.self, from: Data(text.utf8))

@@ -7,7 +7,7 @@ struct TolerateOption: ParsableArguments {
   @Option(
     name: .customLong("tolerate"),
     help: ArgumentHelp(
-      "Go on although this workload (NAMESPACE/NAME) or finding gets worse, or its "
+      "Continue even if this workload (NAMESPACE/NAME) or finding regresses, or its "
         + "disruption budget forbids it. Repeatable.",
       valueName: "name"
     )

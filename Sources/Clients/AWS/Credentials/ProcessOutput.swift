@@ -43,7 +43,7 @@ enum ProcessOutput {
     guard let outcome else {
       throw Failure(
         .deadline,
-        "the credential process \(program) did not end in \(minutes) minutes"
+        "the credential process \(program) did not finish within \(minutes) minutes"
       )
     }
     guard outcome.exitCode == 0 else {

@@ -113,7 +113,7 @@ struct ArtifactBuilder: Sendable {
       case .some(let found) where found != version:
         throw Failure(.artifact, "the source tree \(tree.folder) is \(found), not \(version)")
       case .none:
-        await progress(.note("the source tree does not say its version; assuming \(version)"))
+        await progress(.note("the source tree does not state its version; assuming \(version)"))
       default: break
       }
       return tree

@@ -52,7 +52,7 @@ struct SourceAnswer: Sendable, Equatable {
   /// Creates the finding for something that exists with `digest`.
   init(digest: String, pinned: Digest?, at location: String) {
     if let pinned, pinned.hex != digest {
-      self.init(.differs, at: location, "its digest is \(digest), but Kubewright knows \(pinned)")
+      self.init(.differs, at: location, "its digest is \(digest), but Kubewright expects \(pinned)")
     } else {
       self.init(.found, at: location)
     }

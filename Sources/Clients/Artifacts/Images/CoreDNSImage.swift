@@ -90,7 +90,7 @@ extension ArtifactStore {
     -> String?
   {
     guard architecture == .amd64, Tool.path(of: "micromamba") != nil else {
-      return "conda-forge's program needs micromamba and x86 hosts"
+      return "conda-forge's binary needs micromamba and x86 hosts"
     }
     let prefix = "\(cache)/work/conda-forge"
     try LocalFile.remove(prefix)

@@ -191,7 +191,7 @@ struct DebianArchive: Sendable {
     guard let uri = Self.mirror(inDebootstrap: String(decoding: script, as: UTF8.self)) else {
       throw Failure(
         .artifact,
-        "this computer knows no mirror of Debian's archive",
+        "no Debian mirror is configured on this machine",
         remedy: "run `apt-get install debootstrap`, or add a mirror or a directory of binaries to "
           + "spec.artifacts.sources"
       )

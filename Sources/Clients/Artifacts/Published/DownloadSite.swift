@@ -39,7 +39,7 @@ struct DownloadSite: Sendable {
       throw Failure(
         .invalidInput,
         "cannot use the mirror \(base)",
-        remedy: "use an https:// URL; http:// is only allowed for mirrors on this computer"
+        remedy: "use an https:// URL; http:// is only allowed for mirrors on this machine"
       )
     }
     self.init(base: base.hasSuffix("/") ? String(base.dropLast()) : base)

@@ -108,9 +108,9 @@ struct Bundle: Sendable {
     let found = try FileManager.default.subpathsOfDirectory(atPath: folder)
       .filter { FileStatus(of: "\(folder)/\($0)") != nil || LocalFile.isLink("\(folder)/\($0)") }
     guard Set(found) == listed, !found.contains(where: { LocalFile.isLink("\(folder)/\($0)") })
-    else { throw fault("its files are not those of its list") }
+    else { throw fault("its files do not match its list of contents") }
     for item in items where try LocalFile.digest(of: "\(folder)/\(item.path)") != item.digest {
-      throw fault("\(item.path) has another digest than in the list")
+      throw fault("\(item.path) does not match its listed digest")
     }
   }
 }

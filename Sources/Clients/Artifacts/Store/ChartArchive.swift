@@ -70,7 +70,7 @@ extension ArtifactStore {
         try LocalFile.remove(folder)
         throw Failure(
           .artifact,
-          "\(archive.title) does not match the digest that Kubewright knows",
+          "\(archive.title) does not match the digest that Kubewright pins",
           why: "its digest is sha256:\(found), not sha256:\(known)",
           remedy: "if you trust this chart, set `version` and `digest` in its entry in spec.charts"
         )

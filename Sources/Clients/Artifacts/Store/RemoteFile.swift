@@ -79,7 +79,7 @@ extension ArtifactStore {
     guard !remote().isEmpty else { return }
     try await CacheLock.hold(cache, progress: progress) {
       let (files, start) = (remote(), ContinuousClock.now)
-      let stage = "fetch the programs that this machine needs"
+      let stage = "fetch the binaries that this machine needs"
       await progress(.progress(stage: stage, done: 0, total: files.count))
       try await withThrowingTaskGroup(of: Void.self) { group in
         for file in files { group.addTask { try await fetch(file) } }

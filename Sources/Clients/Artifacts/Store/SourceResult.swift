@@ -73,7 +73,10 @@ struct SourceResult: Sendable {
     }
     if missing.contains(.etcdctl) {
       notes.append(
-        "no source has etcdctl: hosts keep theirs, and those without it make no snapshots"
+        """
+        no source has etcdctl: hosts keep an installed etcdctl, and hosts without it take no \
+        snapshots
+        """
       )
     } else if missing.contains(.etcdutl) {
       notes.append("`restore` needs etcdutl, which no source has: hosts that have it keep it")

@@ -140,7 +140,7 @@ package struct Pin: Sendable, Equatable {
   package func mismatch(of file: String, found: String, repair: String = "use another source")
     -> Failure
   {
-    let origin: String = isChosen ? "its digest in the spec" : "the digest that Kubewright knows"
+    let origin: String = isChosen ? "its digest in the spec" : "the digest that Kubewright pins"
     return Failure(
       .artifact,
       "\(file) does not match \(origin)",

@@ -20,7 +20,7 @@ extension Preset {
         workload: ("DaemonSet", "cilium"),
         needsEveryMinor: true,
         compatibilityValue: "upgradeCompatibility",
-        minorAdvice: "first run the newest patch of the present minor, read the upgrade notes, and "
+        minorAdvice: "first run the newest patch of the current minor, read the upgrade notes, and "
           + "run the pre-flight check (https://docs.cilium.io/en/stable/operations/upgrade/)",
         uniqueLabels: [("k8s-app", "cilium")]
       )

@@ -39,7 +39,7 @@ enum FieldConverter {
     if key == "evictionHard", field.isEmpty {
       return draft.leaveOut(
         field,
-        "Kubewright has thresholds of its own: set each to 0% to turn it off"
+        "Kubewright has its own default thresholds: set each to 0% to turn it off"
       )
     }
     if !offIfEmpty.contains(key), draft.same(field, as: "", "0s", [], [:]) { return }

@@ -36,7 +36,7 @@ enum FlagReader {
       if !word.text.hasPrefix("-") {
         draft.ledger.divide(
           place,
-          into: place.piece(index, word.text, named: "a word that is no flag")
+          into: place.piece(index, word.text, named: "an argument that is not a flag")
         )
       } else if !word.text.contains("="), let next = rest.first,
         !next.text.hasPrefix("-") || word.text.hasSuffix("-args")

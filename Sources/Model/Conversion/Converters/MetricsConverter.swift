@@ -15,6 +15,9 @@ enum MetricsConverter {
 
   static func openMetrics(_ source: Source, in draft: inout Draft) {
     draft.set(SpecPath("addons", "componentMetrics"), [:], from: source)
-    draft.remark(source, "addons.componentMetrics opens the metrics of all programs to the cluster")
+    draft.remark(
+      source,
+      "addons.componentMetrics opens the metrics of all components to the cluster"
+    )
   }
 }

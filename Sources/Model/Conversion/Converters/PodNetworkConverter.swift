@@ -36,7 +36,7 @@ enum PodNetworkConverter {
     if name == "calico", !former.isEmpty {
       add(calico: former, preset, main, in: &draft)
       let message: String = """
-        \(why), so spec.charts has the chart \(main.chart) \(former), which its makers test \
+        \(why), so spec.charts has the chart \(main.chart) \(former), which its maintainers test \
         with \(minor), and Kubewright does not: check its values, and upgrade it yourself
         """
       return draft.warn(place, message)

@@ -53,7 +53,7 @@ struct K0sctl: Tool {
         gate["enabled"]?.node.value ?? .bool(false),
         from: [gate["name"], gate["enabled"]]
       )
-      draft.leaveOut(gate["components"], "all programs get the gate")
+      draft.leaveOut(gate["components"], "all components get the feature gate")
     }
     let drain = root["spec"]?["options"]?["drain"]
     draft.set(SpecPath("upgrade", "drainTimeout"), duration: drain?["timeout"], unit: 1)
@@ -100,7 +100,7 @@ struct K0sctl: Tool {
     draft.skip(root["spec"], "options")
     draft.skip(root["spec"]?["k0s"], "dynamicConfig", "versionChannel")
     draft.skip(config, "konnectivity", "installConfig")
-    draft.leaveOut(config?["telemetry"], "Kubewright sends none")
+    draft.leaveOut(config?["telemetry"], "Kubewright sends no telemetry")
     draft.leaveOut(config?["images"], Draft.mirrorAdvice)
   }
 

@@ -52,11 +52,14 @@ struct K0sctlHosts {
     if login != nil || !draft.same(host["localhost"]?["enabled"], as: true) {
       HostConverter.requireSSH(of: path, in: &draft)
     } else {
-      draft.warn(host["localhost"], "\(name) is the computer that runs kubewright: it has no ssh")
+      draft.warn(host["localhost"], "\(name) is the machine that runs kubewright: it has no ssh")
     }
     for file in host["files"]?.items ?? [] { upload(file, path, &draft) }
     proxy(host["environment"], &draft)
-    draft.leaveOut(host["hooks"], "Kubewright runs no commands of yours; see the host's key system")
+    draft.leaveOut(
+      host["hooks"],
+      "Kubewright does not run custom commands; see the host's key system"
+    )
   }
 
   private func name(_ host: Source, address: String?, role: String) -> String {

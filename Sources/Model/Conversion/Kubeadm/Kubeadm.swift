@@ -106,7 +106,7 @@ struct Kubeadm: Tool {
       )
       draft.leaveOut(
         cluster?[name]?["extraVolumes"],
-        "the program sees the host's files, and system.files puts them there"
+        "the component sees the host's files, and system.files puts them there"
       )
     }
     let etcd = cluster?["etcd"]?["local"]

@@ -92,8 +92,8 @@ struct KubeadmHosts {
     guard logins.isEmpty else { return }
     draft.remark(
       nodes.first ?? root,
-      "kubeadm does not list the hosts and their logins: complete spec.hosts, or name them: "
-        + "kubewright init --from FILE USER@HOST…"
+      "kubeadm does not list the hosts and their SSH credentials: complete spec.hosts, or name "
+        + "them: kubewright init --from FILE USER@HOST…"
     )
   }
 
@@ -173,7 +173,7 @@ struct KubeadmHosts {
     case "/run/crio/crio.sock": draft.set(path["runtime"]["engine"], "crio", from: socket)
     case "/run/dockershim.sock", "/run/cri-dockerd.sock":
       HostConverter.set(engine: "docker", of: path, from: socket, in: &draft)
-    default: draft.leaveOut(socket, "the socket follows from the host's runtime.engine")
+    default: draft.leaveOut(socket, "the socket is determined by the host's runtime.engine")
     }
   }
 }

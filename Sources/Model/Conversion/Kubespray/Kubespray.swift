@@ -70,7 +70,7 @@ struct Kubespray: Tool {
         variable.source.leaves.contains(where: { after.isSettled($0) && !before.isSettled($0) }),
         let other = nodes.first(where: { $0.variables[variable.name] == nil })
       else { continue }
-      draft.warn(variable.source, "now holds for all hosts, also for \(other.name)")
+      draft.warn(variable.source, "now applies to all hosts, including \(other.name)")
     }
   }
 

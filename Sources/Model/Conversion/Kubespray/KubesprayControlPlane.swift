@@ -72,7 +72,7 @@ struct KubesprayControlPlane {
         item.text.map { Flag(name: "feature-gates", value: $0, source: item) }
       }
       FlagConverter.set(flags: gates, of: Draft.controlPlane["apiServer"], in: &draft)
-      draft.remark(source, "all programs get these gates")
+      draft.remark(source, "all components get these feature gates")
     }
     if !cluster.isOn("drain_nodes", &draft, usually: true) {
       draft.set(SpecPath("upgrade", "pods"), "stay")

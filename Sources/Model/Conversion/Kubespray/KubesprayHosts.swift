@@ -11,7 +11,7 @@ struct KubesprayHosts {
   private typealias Own = [String: Source]
 
   static let separateEtcd =
-    "Kubewright does not use a separate etcd: it installs and manages one of its own, on the hosts "
+    "Kubewright does not use a separate etcd: it installs and manages its own etcd, on the hosts "
     + "with the role etcd"
 
   func convert(_ draft: inout Draft) throws {
@@ -70,7 +70,7 @@ struct KubesprayHosts {
     let key = ssh("identityFile", host)
     draft.copy(key, to: path["identityFile"], .kept)
     if let first = key?.text?.first, first != "/", first != "~" {
-      draft.remark(key, "this path now starts at the directory of the spec: check it")
+      draft.remark(key, "this path is now relative to the directory of the spec: check it")
     }
   }
 

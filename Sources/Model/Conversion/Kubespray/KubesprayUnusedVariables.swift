@@ -95,7 +95,7 @@ struct KubesprayUnusedVariables {
     if cluster.isOn("enable_nodelocaldns", &draft, usually: true) {
       draft.ledger.omit(
         cache ?? cluster.root,
-        "pods ask CoreDNS",
+        "pods query CoreDNS directly",
         subject: "kubespray's DNS cache on each node (nodelocaldns_*) "
       )
     }

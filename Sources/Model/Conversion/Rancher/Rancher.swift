@@ -60,7 +60,7 @@ struct Rancher: Tool {
     }
     let tool = choices.tool ?? guess(nodes, root, &draft)
     if !nodes.contains(where: \.isServer) {
-      draft.warn(root, "no file is a server's, so the spec has the defaults of \(tool.title)")
+      draft.warn(root, "no file configures a server, so the spec has the defaults of \(tool.title)")
     }
     draft.remark(
       root,

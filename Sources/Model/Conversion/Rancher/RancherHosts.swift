@@ -66,7 +66,7 @@ struct RancherHosts {
     guard hosts.contains(where: { $0.login == nil }) else { return }
     draft.remark(
       cluster.root,
-      "the files have no logins: complete spec.hosts, or name all hosts: "
+      "the files have no SSH credentials: complete spec.hosts, or name all hosts: "
         + "kubewright init --from FILE USER@HOST…"
     )
   }
@@ -82,7 +82,7 @@ struct RancherHosts {
     draft.set(path["roles"], .strings(roles.map(\.rawValue)), from: sources, .kept)
     for key in ["disable-controller-manager", "disable-scheduler"] {
       draft.same(host.node?[key].last, as: .bool(!roles.contains(.controlPlane)))
-      draft.leaveOut(host.node?[key].last, "the program runs wherever an API server runs")
+      draft.leaveOut(host.node?[key].last, "the component runs wherever an API server runs")
     }
   }
 

@@ -56,8 +56,8 @@ enum RancherKeys {
     "kube-proxy-arg": "write it as a field of network.proxy.config",
     "cloud-provider-* kube-cloud-controller-manager-arg":
       "set kubernetes.cloudProvider, and add your cloud's controller to spec.charts",
-    "disable-kube-proxy pod-security-* audit-policy-file": "the files of servers decide this",
-    "control-plane-* *-extra-mount *-extra-env": "the programs are services of the host, not pods",
+    "disable-kube-proxy pod-security-* audit-policy-file": "the server configuration sets this",
+    "control-plane-* *-extra-mount *-extra-env": "the components run as systemd services, not pods",
   ]
 
   private static func has(_ list: String, _ key: String) -> Bool {

@@ -86,7 +86,7 @@ struct ProgramTakeover {
             Self.ofCluster
           )
       else {
-        account.draft.leaveOut(flag.source, "Kubewright knows no such flag of this program")
+        account.draft.leaveOut(flag.source, "Kubewright does not know this flag of the component")
         return false
       }
       carried["--\(flag.name)"] = .strings(

@@ -105,7 +105,7 @@ struct TakeoverDraft {
         host: host,
         "its \(program) differs from that of \(first.host): "
           + TerminalText.escape(names.joined(separator: " ")),
-        remedy: "use the same settings on all hosts first: the spec has them once"
+        remedy: "use the same settings on all hosts first: the spec has one value for all hosts"
       )
     )
   }
@@ -116,7 +116,7 @@ struct TakeoverDraft {
     for (name, gate) in gates.sorted(by: { $0.key < $1.key }) where gate.values.count == 1 {
       let value: Bool = gate.values.contains(true)
       draft.set(SpecPath("kubernetes", "featureGates", name), .bool(value), .kept)
-      if gate.programs.count < 5 { change("all programs have the feature gate \(name)=\(value)") }
+      if gate.programs.count < 5 { change("all components have the feature gate \(name)=\(value)") }
     }
     let name: String = outline.name
     let spec: JSONValue = draft.spec(root: root) { spec in
@@ -132,7 +132,7 @@ struct TakeoverDraft {
   var notes: [String] {
     let own: [String] = [
       (kept, "keeps its defaults through the spec"),
-      (replaced, "gets these in Kubewright's own way"),
+      (replaced, "has these settings managed by Kubewright"),
     ].flatMap { settings, how in
       settings.sorted { $0.key < $1.key }.map {
         "\($0.key) \(how): \($0.value.sorted().joined(separator: " "))"
@@ -169,14 +169,14 @@ struct TakeoverDraft {
         host: key[0],
         "its \(key[1]) has settings that no key of the spec sets: "
           + TerminalText.escape((groups[key] ?? []).map(\.setting).joined(separator: "; ")),
-        remedy: "change them on the host first, if the cluster can do without"
+        remedy: "change them on the host first, if the cluster can run without them"
       )
     }
     let opposed: [Failure] = gates.filter { $0.value.values.count > 1 }.keys.sorted().map {
       Failure(
         .preflight,
-        "some programs turn the feature gate \(TerminalText.escape($0)) on, and others off",
-        remedy: "give it the same value everywhere first: the spec has it once"
+        "some components turn the feature gate \(TerminalText.escape($0)) on, and others off",
+        remedy: "give it the same value everywhere first: the spec has one value for all components"
       )
     }
     return settings + differences + opposed

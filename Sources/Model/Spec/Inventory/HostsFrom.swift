@@ -36,7 +36,7 @@ struct HostsFrom: Sendable {
       change: .applied
     ) {
       "The groups of an Ansible inventory whose hosts belong to the cluster. A host gets the keys "
-        + "of the first one that has it and is in `spec.groups`."
+        + "of the first group that contains it and is in `spec.groups`."
     },
   ]
 

@@ -84,7 +84,7 @@ struct InventoryHosts {
           Self.path(host),
           at: host.node.position,
           "is in the groups \(groups.joined(separator: " and ")), but can get the keys of only "
-            + "one: list the groups in spec.hostsFrom.groups, where the first one counts"
+            + "one: list the groups in spec.hostsFrom.groups, where the first match wins"
         )
       }
     }

@@ -169,7 +169,7 @@ struct OutputHosts {
   {
     // A plain word, such as a count or a bucket name, in an output that is named like a group.
     if Self.isWord(value) {
-      let message: String = "is a single value, and no list or map of hosts: \(Self.example)"
+      let message: String = "is a single value, not a list or map of hosts: \(Self.example)"
       context.error(group.map { SpecPath($0) } ?? SpecPath(), at: value.position, message)
       return []
     }

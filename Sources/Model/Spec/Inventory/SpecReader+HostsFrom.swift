@@ -50,7 +50,7 @@ extension SpecReader {
     // unintended.
     for host in written.hosts.dropFirst(first) where host.ssh == nil {
       let message: String =
-        "\(host.name) has no ssh in \(file.file), so it is the computer that runs kubewright: give "
+        "\(host.name) has no ssh in \(file.file), so it is the machine that runs kubewright: give "
         + "it ssh.address, or move it to spec.hosts if you mean that"
       diagnostics.append(
         Diagnostic(.warning, at: key.position, keyPath: "\(HostsFrom.path)", message)

@@ -44,11 +44,14 @@ enum AccessModel {
       switch signer {
       case .operator: "You run `kubewright certs sign`. The key of the CA stays on your machine."
       case .controllerManager:
-        "The cluster signs them at once. Every control-plane host gets the key of the cluster's CA."
+        """
+        The cluster signs requests immediately. Every control-plane host gets the key of the \
+        cluster's CA.
+        """
       }
     },
     change: .applied
-  ) { "Who signs the certificate signing requests that somebody has approved." }
+  ) { "Who signs approved certificate signing requests." }
 
   static let componentMetrics: Field<ClusterSpec> = .optional(
     "componentMetrics",
@@ -145,7 +148,9 @@ extension Codec where Value == String {
     text("a prefix without spaces", example: "oidc:", pattern: "^[!-~]*$") {
       (text) throws(ParseError) in
       if text == "-" { throw ParseError("write \"\" for no prefix") }
-      if text.hasPrefix("system:") { throw ParseError("names with 'system:' belong to Kubernetes") }
+      if text.hasPrefix("system:") {
+        throw ParseError("names with 'system:' are reserved by Kubernetes")
+      }
       return text.utf8.allSatisfy { $0 > 0x20 && $0 < 0x7F } ? text : nil
     }
   }

@@ -140,9 +140,9 @@ extension Codec where Value == String {
       var depth = 0
       for character in text where character == "{" || character == "}" {
         depth += character == "{" ? 1 : -1
-        guard depth >= 0 else { throw ParseError("has a '}' that closes nothing") }
+        guard depth >= 0 else { throw ParseError("has an unmatched '}'") }
       }
-      guard depth == 0 else { throw ParseError("has a '{' that nothing closes") }
+      guard depth == 0 else { throw ParseError("has an unclosed '{'") }
       return text.contains { !$0.isWhitespace } ? text : nil
     }
   }
@@ -165,7 +165,7 @@ extension Codec where Value == ManifestSource {
       let parts = text.split(separator: "@sha256:", omittingEmptySubsequences: false)
       guard parts[0].hasPrefix("https://") else {
         throw ParseError(
-          "must be an https URL: what is served over \(parts[0].prefix(7)) can be changed"
+          "must be an https URL: content served over \(parts[0].prefix(7)) can be tampered with"
         )
       }
       guard parts.count == 2, let digest = Digest(hex: String(parts[1])) else {

@@ -94,7 +94,10 @@ enum ChartModel {
       "Whether `up` waits for the chart's pods before its hooks and the next chart."
     },
     .defaulted("beforePresets", \.precedesPresets, .bool, change: .nextRun) {
-      "Whether it precedes all presets, even the pod network. For definitions that they need."
+      """
+      Whether the chart is installed before all presets, even the pod network. Use it for CRDs \
+      that presets need.
+      """
     },
     .optional(
       "ignoreFields",
@@ -107,7 +110,7 @@ enum ChartModel {
       "What happens to the chart's custom resource definitions."
     },
     .defaulted("managedBy", \.manager, manager, change: .applied) {
-      "The tool that applies the chart. With another one, `up` hands the objects over to it."
+      "The tool that applies the chart. With another tool, `up` hands the objects over to it."
     },
   ]
 
@@ -173,12 +176,12 @@ enum ChartModel {
     }
   }
 
-  private static let definitions = Codec.choice(of: "a policy for definitions") {
+  private static let definitions = Codec.choice(of: "a CRD policy") {
     (policy: ChartSpec.Definitions) in
     switch policy {
-    case .upgrade: "They are created and upgraded, but never downgraded."
-    case .force: "They are applied, also if the cluster has newer ones."
-    case .skip: "You install them yourself."
+    case .upgrade: "CRDs are created and upgraded, but never downgraded."
+    case .force: "CRDs are applied, even if the cluster has newer ones."
+    case .skip: "You install the CRDs yourself."
     }
   }
 }

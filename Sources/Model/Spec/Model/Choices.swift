@@ -26,12 +26,12 @@ enum Choices {
     }
   }
 
-  static let conntrackOwner = Codec.choice(of: "who sizes the connection table") {
+  static let conntrackOwner = Codec.choice(of: "a conntrack sizing mode") {
     (owner: ConntrackOwner) in
     switch owner {
-    case .kernel: "kube-proxy leaves the kernel's connection table alone."
+    case .kernel: "kube-proxy leaves the kernel's conntrack table alone."
     case .proxy:
-      "kube-proxy sizes it by the number of CPUs, except on EOS and on kernels before 4.0, "
+      "kube-proxy sizes the table by the number of CPUs, except on EOS and on kernels before 4.0, "
         + "which can crash."
     }
   }
@@ -39,9 +39,9 @@ enum Choices {
   static let delivery = Codec.choice(of: "a way to deliver binaries") {
     (delivery: ArtifactsSpec.Delivery) in
     switch delivery {
-    case .download: "Hosts download them from their source."
-    case .copy: "Your machine uploads each of them once, and hosts copy them from each other."
-    case .upload: "Your machine uploads them to each host."
+    case .download: "Hosts download binaries from their source."
+    case .copy: "Your machine uploads each binary once, and hosts copy it from each other."
+    case .upload: "Your machine uploads the binaries to each host."
     }
   }
 
@@ -83,7 +83,7 @@ enum Choices {
     }
   }
 
-  static let podsDuringUpgrade = Codec.choice(of: "a place for pods") { (pods: PodsDuringUpgrade) in
+  static let podsDuringUpgrade = Codec.choice(of: "a drain policy") { (pods: PodsDuringUpgrade) in
     switch pods {
     case .move: "On other nodes, as their disruption budgets allow. Patch releases move no pods."
     case .stay: "On their node. Some containers may restart."
@@ -92,7 +92,7 @@ enum Choices {
 
   static let role = Codec.choice(of: "a role") { (role: Role) in
     switch role {
-    case .etcd: "Runs a member of etcd."
+    case .etcd: "Runs an etcd member."
     case .controlPlane: "Runs the API server, controller manager and scheduler."
     case .worker: "Runs pods."
     }
@@ -136,7 +136,7 @@ enum Choices {
     }
   }
 
-  static let metadataVersions = Codec.choice(of: "a choice of versions") {
+  static let metadataVersions = Codec.choice(of: "an IMDS version policy") {
     (versions: EKSSpec.MetadataVersions) in
     switch versions {
     case .any: "Version 2, or version 1 if an instance has no other."
@@ -144,12 +144,12 @@ enum Choices {
     }
   }
 
-  static let registryProtocol = Codec.choice(of: "what a registry speaks") {
+  static let registryProtocol = Codec.choice(of: "a registry protocol") {
     (word: RegistryProtocol) in
     switch word {
     case .https: "HTTPS."
     case .http:
-      "Plain HTTP: anyone on the network can read the login and replace the images."
+      "Plain HTTP: anyone on the network can read the credentials and replace the images."
     }
   }
 
@@ -186,9 +186,10 @@ enum Choices {
     }
   }
 
-  static let handlerKernel = Codec.choice(of: "whose kernel it is") { (kernel: HandlerKernel) in
+  static let handlerKernel = Codec.choice(of: "a kernel isolation mode") {
+    (kernel: HandlerKernel) in
     switch kernel {
-    case .own: "A kernel of their own: in a virtual machine, or in user space (gVisor)."
+    case .own: "A separate kernel: in a virtual machine, or in user space (gVisor)."
     case .host: "The host's kernel, as with runtimes for GPUs or WebAssembly."
     }
   }
@@ -197,7 +198,7 @@ enum Choices {
 extension Codec where Value == ArtifactsSpec.Source {
   static var artifactSource: Self {
     wordOrPair(
-      "a source of programs",
+      "a source of binaries",
       words: [
         (
           "published", .published,
@@ -224,9 +225,9 @@ extension Codec where Value == ArtifactsSpec.Source {
         ),
         Pair(
           key: "bundle",
-          doc: "A file that `kubewright artifacts bundle` wrote, relative to this file: all that "
-            + "hosts need, for places without a network. With `FILE@sha256:HEX`, the file must have "
-            + "that digest.",
+          doc: "A file that `kubewright artifacts bundle` wrote, relative to this file: "
+            + "everything that hosts need, for air-gapped sites. With `FILE@sha256:HEX`, the file "
+            + "must have that digest.",
           codec: .path("a file", example: "my-cluster.tar"),
           make: { .bundle($0) },
           get: { if case .bundle(let path) = $0 { path } else { nil } }

@@ -92,7 +92,7 @@ enum ClusterModel {
       \.controlPlane.endpoint,
       .endpoint,
       absent: "nodes find the control planes by themselves",
-      change: .limited("One that does not lead to the API.", otherwise: .keptByKubeconfigs)
+      change: .limited("An endpoint that does not lead to the API.", otherwise: .keptByKubeconfigs)
     ) {
       "The load balancer or virtual address of the API, for nodes and users. Its port is 6443 by "
         + "default."
@@ -124,7 +124,7 @@ enum ClusterModel {
       \.controlPlane.extraSANs,
       .distinct(.subjectAlternativeName),
       change: .deferred(
-        "Certificates keep a name that you take out until `kubewright certs renew`.",
+        "Certificates keep a name that you remove until `kubewright certs renew`.",
         .removal
       )
     ) {
@@ -171,10 +171,10 @@ enum ClusterModel {
       none: [],
       absent: "`https://kubernetes.default.svc.` and `network.dnsDomain`",
       change: .limited(
-        "A value that lacks the present issuer; [list both](settings.md#another-issuer-of-tokens)."
+        "A value that lacks the current issuer; [list both](settings.md#another-issuer-of-tokens)."
       )
     ) {
-      "The issuer in the tokens of service accounts. The others of a list are accepted too."
+      "The issuer in service account tokens. Further issuers in a list are accepted too."
     },
     SettingsModel.apiServer,
     SettingsModel.controllerManager,
@@ -208,7 +208,7 @@ enum ClusterModel {
     PinModel.versions,
     PinModel.digests,
     .defaulted("delivery", \.artifacts.delivery, Choices.delivery, change: .nextRun) {
-      "How binaries reach the hosts. If that fails, the next way of this list is tried."
+      "How binaries reach the hosts. If that fails, the next method in this list is tried."
     },
     .optional(
       "relayPort",

@@ -37,7 +37,7 @@ extension Codec {
           if let earlier = first[key] {
             context.error(
               path[index],
-              "\(Excerpt.quoted(key)) stands here twice, first at \(earlier)"
+              "\(Excerpt.quoted(key)) is listed twice, first at \(earlier)"
             )
           } else {
             first[key] = node.position

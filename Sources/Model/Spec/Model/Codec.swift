@@ -78,7 +78,7 @@ extension Codec where Value: CustomStringConvertible {
           }
           guard scalar.kind == .text || mayBeNumber else {
             throw ParseError(
-              "must be text, and YAML takes \(scalar.text) for \(scalar.kind.rawValue): "
+              "must be text, and YAML parses \(scalar.text) as \(scalar.kind.rawValue): "
                 + "write \"\(scalar.text)\""
             )
           }

@@ -54,7 +54,7 @@ enum EKSModel {
         + "nodes have IPv6 addresses."
     },
     .defaulted("authenticator", \.authenticator, .authenticator, change: .applied) {
-      "The program that gets tokens for kubelets."
+      "The command that gets tokens for kubelets."
     },
     .optional(
       "cloudProvider",
@@ -121,11 +121,11 @@ extension Codec where Value == EKSSpec.Authenticator {
       words: [
         (
           "aws-iam-authenticator", .iam,
-          "The program of that name, which Kubewright puts on the hosts."
+          "The binary of that name, which Kubewright puts on the hosts."
         ),
         (
           "kubewright", .kubewright,
-          "`kubewright eks token`. Hosts get the program that `scripts/static` builds: from a "
+          "`kubewright eks token`. Hosts get the binary that `scripts/static` builds: from a "
             + "directory, or the one that you run."
         ),
         ("aws-cli", .awsCLI, "`aws eks get-token`, if the hosts have the AWS CLI."),
@@ -133,7 +133,7 @@ extension Codec where Value == EKSSpec.Authenticator {
       pairs: [
         Pair(
           key: "program",
-          doc: "A program on the hosts. Its only argument is the cluster's name.",
+          doc: "An executable on the hosts. Its only argument is the cluster's name.",
           codec: .hostPath(example: "/usr/local/bin/eks-token"),
           make: { .program($0) },
           get: { if case .program(let path) = $0 { path } else { nil } }
@@ -163,7 +163,7 @@ extension Codec where Value == String {
       maximumLength: 512
     ) { (text) throws(ParseError) in
       if text.hasPrefix("http://") {
-        throw ParseError("is not encrypted, and tokens go there: give an https URL")
+        throw ParseError("is not encrypted, and tokens are sent to it: give an https URL")
       }
       guard text.hasPrefix("https://") else { return nil }
       let authority =

@@ -66,7 +66,7 @@ enum HostModel {
       none: PerFamily(.unspecified),
       absent: "[chosen once](hosts.md#addresses); on EC2 instances that join EKS, the address in "
         + "their metadata",
-      change: .limited("Other IP families, or new addresses for all members of etcd at once.")
+      change: .limited("Other IP families, or new addresses for all etcd members at once.")
     ) {
       "The address that the other hosts use. One of the host's interfaces must have it. "
         + "With a pair, the cluster has IPv4 and IPv6."

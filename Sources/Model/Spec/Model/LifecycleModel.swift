@@ -9,21 +9,21 @@ enum LifecycleModel {
     "upgrade",
     "How nodes are upgraded to another minor of Kubernetes, restarted and rebooted.",
     .defaulted("pods", \.upgrade.pods, Choices.podsDuringUpgrade, change: .nextRun) {
-      "Where the pods of a node are meanwhile."
+      "Where the pods of a node run during its upgrade."
     },
     .defaulted("drainTimeout", \.upgrade.drainTimeout, .integer(1...86400), change: .nextRun) {
-      "Seconds in which the pods of a node must have left it. Otherwise the upgrade stops."
+      "Seconds to wait for a node to drain. After that, the upgrade stops."
     },
     .optional(
       "maxUnavailable",
       \.upgrade.maxUnavailable,
       .integer(1...1000),
-      absent: "a tenth of them, and at least one",
+      absent: "a tenth of the workers, and at least one",
       change: .nextRun
-    ) { "How many workers restart at the same time, after a first one works." },
+    ) { "How many workers restart at the same time, after the first worker is healthy." },
     .group(
       "between",
-      "What must hold before the next host restarts its services, reboots or leaves.",
+      "Health checks that must pass before the next host restarts its services, reboots or leaves.",
       .defaulted(
         "workloads",
         \.upgrade.between.workloads,
@@ -76,8 +76,8 @@ enum LifecycleModel {
         absent: "they stay on the members' hosts",
         change: .applied
       ) {
-        "Copies each new snapshot, `$1`, to another place. Every member's host runs it as root, and "
-          + "must have its programs and passwords."
+        "Copies each new snapshot, `$1`, to another place. Every member's host runs it as root, "
+          + "and must have the binaries and credentials that it needs."
       },
       .defaulted("copyState", \.etcd.snapshots.copiesState, .bool, change: .applied) {
         "Whether `copy` runs a second time, with the encrypted shared state and the spec as `$1`. "

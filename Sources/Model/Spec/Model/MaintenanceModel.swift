@@ -26,7 +26,7 @@ enum MaintenanceModel {
       "The number of members above which no machine is admitted."
     },
     .defaulted("removeAfter", \.removeAfter, .integer(1...43200), change: .nextRun) {
-      "Minutes of silence after which a member is removed."
+      "Minutes without a heartbeat after which a member is removed."
     },
     .conditional(
       "authorizedKeys",

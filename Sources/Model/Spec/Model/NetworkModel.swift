@@ -63,7 +63,7 @@ enum NetworkModel {
       "mtu",
       \.network.mtu,
       .integer(1280...9216, example: 1400),
-      absent: "what fits each node's interface",
+      absent: "derived from each node's interface",
       change: .keptByPods
     ) {
       "The MTU of pods, with `bridge` or `flannel`. Lower it if large packets between nodes are "
@@ -113,7 +113,7 @@ enum NetworkModel {
           "A table that kube-proxy has sized keeps that size until `kubewright reboot`."
         )
       ) {
-        "What sets the size of the kernel's connection table."
+        "What sets the size of the kernel's conntrack table."
       },
       .optional(
         "conntrackBuckets",
@@ -121,7 +121,7 @@ enum NetworkModel {
         .integer(1024...4_194_304, example: 32768),
         absent: "the kernel's default",
         change: .deferred("The loaded module keeps its size until `kubewright reboot`.")
-      ) { "Buckets of the connection table, set when its kernel module loads." },
+      ) { "Buckets of the conntrack table, set when its kernel module loads." },
       SettingsModel.proxyConfig
     ),
     SettingsModel.httpProxy

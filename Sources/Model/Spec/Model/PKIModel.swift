@@ -50,7 +50,7 @@ enum PKIModel {
       "userAuthorities",
       \.pki.userAuthorities,
       .path("a directory", example: "authorities"),
-      absent: "Kubewright makes them",
+      absent: "Kubewright generates the CAs",
       change: .limited(
         "Another CA; run `kubewright certs rotate-ca`.",
         otherwise: .deferred(

@@ -15,14 +15,14 @@ enum PinModel {
     none: [:],
     absent: "the releases that come with Kubewright",
     change: .limited("An older minor of containerd.")
-  ) { "The releases of these programs: \(programs.joined(separator: ", "))." }
+  ) { "The releases of these components: \(programs.joined(separator: ", "))." }
 
   static let digests: Field<ClusterSpec> = .conditional(
     "digests",
     \.artifacts.digests,
     Codec<[String: String]>.map(keys: download, values: digest),
     none: [:],
-    absent: "the digests that Kubewright knows, or else the source's",
+    absent: "the digests that Kubewright pins, or else the source's",
     change: .nextRun
   ) { "The digests that downloads must have. With `source`, the source's checksum file decides." }
 

@@ -94,7 +94,7 @@ extension Codec where Value == RegistryMirror {
       let (host, path) = try RegistrySyntax.parts(of: text)
       if path == "v2" || path.hasPrefix("v2/") {
         throw ParseError(
-          "the API's own v2 is no part of the path",
+          "the API's own v2 is not part of the path",
           suggestion: RegistryMirror(registry: host, path: String(path.dropFirst(3))).description
         )
       }
@@ -129,7 +129,7 @@ private enum RegistrySyntax {
     let slash = text.firstIndex(of: "/") ?? text.endIndex
     let host = String(text[..<slash])
     if hubs.contains(host) {
-      throw ParseError("images of Docker Hub are called by docker.io", suggestion: "docker.io")
+      throw ParseError("Docker Hub images use the name docker.io", suggestion: "docker.io")
     }
     return (host, String(text[slash...].dropFirst()))
   }

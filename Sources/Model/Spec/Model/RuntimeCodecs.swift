@@ -59,7 +59,7 @@ extension Codec where Value == String {
       let isPlain = text.utf8.allSatisfy { $0 == 0x0A || ($0 >= 0x20 && $0 < 0x7F) }
       guard lines.first == begin[...], isPlain else { return nil }
       guard lines.last(where: { !$0.isEmpty }) == end[...] else {
-        throw ParseError("is cut short: it does not end with \(end)")
+        throw ParseError("is truncated: it does not end with \(end)")
       }
       return text.hasSuffix("\n") ? text : text + "\n"
     }
@@ -108,7 +108,7 @@ extension Codec where Value == String {
       guard !parts.contains("..") else { throw ParseError("has `..`: write the path without it") }
       // Kubewright sets the mode of a directory that the spec names.
       guard !systemDirectories.contains(parts.joined(separator: "/")) else {
-        throw ParseError("is a directory of the system: choose another path, such as \(example)")
+        throw ParseError("is a system directory: choose another path, such as \(example)")
       }
       return text
     }

@@ -65,8 +65,8 @@ enum RuntimeModel {
         absent: "the key that is beside the packages; with `url`, apt needs one here",
         change: .applied
       ) {
-        "The public key that signs the packages. For an upgrade, it can be several, one after the "
-          + "other: the CRI-O project signs with another one from CRI-O 1.32 on."
+        "The public key that signs the packages. For an upgrade, concatenate several keys"
+          + ": the CRI-O project signs with a different key from CRI-O 1.32 on."
       }
     ),
     .defaulted("packages", \.packages, .distinct(.packageName, minimum: 1), change: .applied) {
@@ -98,16 +98,16 @@ enum RuntimeModel {
       .hostPath(example: "/usr/bin/containerd-shim-kata-v2"),
       absent: "the one in `packages`; without them, Kubewright installs kata and gvisor",
       change: .keptByPods
-    ) { "The program that runs the pods." },
+    ) { "The binary that runs the pods." },
     .optional(
       "configuration",
       \.configuration,
       .hostPath(example: "/etc/kata-containers/configuration.toml"),
-      absent: "the program's default",
+      absent: "the runtime's default",
       change: .keptByPods
-    ) { "The program's configuration file on the host." },
+    ) { "The runtime's configuration file on the host." },
     .defaulted("packages", \.packages, .distinct(.packageName), change: .applied) {
-      "Packages to install for it."
+      "Packages to install for the runtime."
     },
     .optional(
       "overhead",

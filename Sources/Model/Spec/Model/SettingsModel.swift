@@ -10,14 +10,14 @@ enum SettingsModel {
     \.kubernetes.featureGates,
     .featureGates,
     change: .applied
-  ) { "Feature gates for all programs of Kubernetes; with EKS, for the kubelets." }
+  ) { "Feature gates for all Kubernetes components; with EKS, for the kubelets." }
 
   static let cloudProvider: Field<ClusterSpec> = .defaulted(
     "cloudProvider",
     \.kubernetes.cloudProvider,
     .choice(of: "a cloud provider") { (provider: CloudProvider) in
       switch provider {
-      case .none: "Kubernetes knows no cloud."
+      case .none: "No cloud provider."
       case .external: "New nodes wait for a cloud controller manager, which you install."
       }
     },
@@ -26,7 +26,7 @@ enum SettingsModel {
         + "`node.cloudprovider.kubernetes.io/uninitialized=true:NoSchedule`. Add it with "
         + "`kubectl taint` once the cloud's controller runs, so that it initializes them."
     )
-  ) { "What gives nodes the addresses and labels of their cloud." }
+  ) { "The cloud provider, which gives nodes the addresses and labels of their cloud." }
 
   static let apiServer: Field<ClusterSpec> = .group(
     "apiServer",
@@ -95,7 +95,7 @@ enum SettingsModel {
       example: ["ipvs": ["strictARP": true]]
     ),
     change: .applied
-  ) { "More of its configuration." }
+  ) { "Additional configuration fields." }
 
   static let httpProxy: Field<ClusterSpec> = .optional(
     "httpProxy",
@@ -117,7 +117,7 @@ enum SettingsModel {
       "How hosts log in to the proxy."
     },
     .defaulted("noProxy", \.noProxy, .distinct(.proxyException), change: .applied) {
-      "What hosts reach directly, in addition to the cluster and their own subnet."
+      "Destinations that hosts reach directly, in addition to the cluster and their own subnet."
     },
   ]
 
@@ -158,7 +158,7 @@ enum SettingsModel {
         example: ["containerLogMaxSize": "50Mi"]
       ),
       change: .deferred(keptByNodes, .settings(keptKubeletFields))
-    ) { "More of its configuration." },
+    ) { "Additional configuration fields." },
     flags(
       \.kubelet.flags,
       of: .flags(.kubelet),
@@ -181,7 +181,7 @@ enum SettingsModel {
       "source",
       \.runtime.containerd.source,
       Choices.containerdSource,
-      change: .limited("The way back to `distribution`; run `kubewright reset --host` first.")
+      change: .limited("Switching back to `distribution`; run `kubewright reset --host` first.")
     ) {
       "Where containerd and runc come from."
     },
@@ -193,7 +193,7 @@ enum SettingsModel {
       change: .limited(
         "Another directory on a node; run `kubewright reset --host` first.",
         otherwise: .deferred(
-          "If you take it out, the directory stays in use until `kubewright reset --host`.",
+          "If you remove the key, the directory stays in use until `kubewright reset --host`.",
           .removal
         )
       )
@@ -206,7 +206,7 @@ enum SettingsModel {
         "Running pods keep the settings of containers until `kubewright reboot`.",
         .settings(["plugins"])
       )
-    ) { "More of its configuration, in the names of the file's version 2." }
+    ) { "Additional containerd configuration, in config version 2." }
   )
 
   private static func flags<Root>(
@@ -229,7 +229,9 @@ extension Codec where Value == String {
     text("a proxy's URL", example: "http://proxy.example.com:3128", pattern: proxyPattern) {
       (text) throws(ParseError) in
       guard !text.contains("@") else {
-        throw ParseError("has a user or a password, and the spec is no secret: set httpProxy.login")
+        throw ParseError(
+          "has a user or a password, and the spec must not contain secrets: set httpProxy.login"
+        )
       }
       return (try? Regex(proxyPattern).wholeMatch(in: text)) == nil ? nil : text
     }

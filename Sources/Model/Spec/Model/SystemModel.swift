@@ -6,7 +6,7 @@ import Values
 enum SystemModel {
   static let system: Field<HostSpec> = .group(
     "system",
-    "What the host needs besides Kubernetes. Taking an entry out undoes it, and so does `reset`.",
+    "What the host needs besides Kubernetes. Removing an entry undoes it, and so does `reset`.",
     .defaulted("packages", \.system.packages, .distinct(package), change: .applied) {
       "Packages of the distribution. Those that the host had before are never removed."
     },
@@ -15,7 +15,7 @@ enum SystemModel {
       \.system.kernelModules,
       .distinct(module),
       change: .deferred(
-        "A module that you take out stays loaded until `kubewright reboot`.",
+        "A module that you remove stays loaded until `kubewright reboot`.",
         .removal
       )
     ) {
@@ -34,7 +34,9 @@ enum SystemModel {
       \.system.files,
       .list(of: .record(start: HostFileSpec(path: ""), file), identity: \.path),
       change: .applied
-    ) { "Files that belong to root. A file that they replace comes back." },
+    ) {
+      "Files that belong to root. A file that they replace is restored when you remove the entry."
+    },
     .defaulted(
       "hostAliases",
       \.system.hostAliases,
@@ -46,7 +48,7 @@ enum SystemModel {
       \.system.swap,
       .choice(of: "a policy for swap") { (policy: SwapPolicy) in
         switch policy {
-        case .disable: "Kubewright turns swap off, also after a reboot."
+        case .disable: "Kubewright turns swap off, even after a reboot."
         case .keep: "Swap stays as the host has it, and the kubelet gets `failSwapOn: false`."
         }
       },

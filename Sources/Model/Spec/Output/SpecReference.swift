@@ -14,19 +14,21 @@ package enum SpecReference {
       <!-- Generated from the spec's model: do not edit. -->
       # cluster.yaml
 
-      One YAML file describes a cluster. `kubewright init` prints an example, `kubewright validate` \
-      reports all errors at once, and `kubewright schema` prints the JSON Schema for editors. Unknown \
-      keys are errors. Anchors, aliases and merge keys (`<<: *name`) work, within [the limits](limits.md).
+      One YAML file describes a cluster. `kubewright init` prints an example, `kubewright \
+      validate` reports all errors at once, and `kubewright schema` prints the JSON Schema for \
+      editors. Unknown keys are errors. Anchors, aliases and merge keys (`<<: *name`) work, within \
+      [the limits](limits.md).
 
-      The keys `flags`, `config` and `featureGates` take the programs' own names: see \
+      The keys `flags`, `config` and `featureGates` take the components' own names: see \
       [settings](settings.md). `kubewright explain HOST FLAG` names the key that sets a flag.
 
       The last column says what happens to a running cluster if you set, change or remove a key:
 
       - `up`: the change is in effect when `up` ends. The plan names its restarts and drains.
       - next run: the key only tells commands how to work.
-      - **Later**: something keeps the previous value. The plan says so, and how to finish the change.
-      - **Refused**: `plan` and `up` refuse, and name the way out.
+      - **Later**: something keeps the previous value. The plan says so, and how to finish the \
+      change.
+      - **Refused**: `plan` and `up` refuse, and name the workaround.
       """
     )
     page.section("The file", path: "", ClusterModel.shapes)

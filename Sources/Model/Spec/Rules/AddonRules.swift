@@ -80,7 +80,7 @@ enum AddonRules {
       guard entries.allSatisfy({ $0.values.isEmpty && !$0.isHandedOver }) else { continue }
       context.error(
         path,
-        "no node can take \(preset.title): \(remedy), or give its chart values with tolerations"
+        "no node can run \(preset.title): \(remedy), or give its chart values with tolerations"
       )
     }
     var homeless: [String] = []
@@ -97,7 +97,7 @@ enum AddonRules {
     guard !homeless.isEmpty, !spec.hosts(with: .worker).isEmpty else { return }
     context.warning(
       SpecPath("spec", "hosts"),
-      "no node can take \(homeless.joined(separator: ", ")): \(remedy)"
+      "no node can run \(homeless.joined(separator: ", ")): \(remedy)"
     )
   }
 }

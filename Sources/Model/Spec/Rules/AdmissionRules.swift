@@ -42,7 +42,9 @@ enum AdmissionRules {
 
   /// Checks the disabled admission plugins; a plugin of another minor may stay in the list while
   /// the cluster is upgraded.
-  private static let disabled = SpecRule("Some minor has each disabled admission plugin.") {
+  private static let disabled = SpecRule(
+    "Each disabled admission plugin exists in at least one minor version."
+  ) {
     spec,
     context in
     let path = SpecPath("spec", "controlPlane", "disabledAdmissionPlugins")

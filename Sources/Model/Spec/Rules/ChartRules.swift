@@ -17,7 +17,7 @@ enum ChartRules {
       if chart.chart.isEmpty, !isPreset {
         context.error(
           path["chart"],
-          "is missing: only an entry for a preset that the spec turns on needs none"
+          "is missing: only an entry for a preset that the spec turns on can omit it"
             + (context.hasBases ? "; if it should change a chart of a base, correct its name" : "")
         )
       } else if chart.chart.contains("://") {

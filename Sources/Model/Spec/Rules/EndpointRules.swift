@@ -26,7 +26,7 @@ enum EndpointRules {
 
   private static let singlePoint = SpecRule(
     "An endpoint that is one of several control-plane hosts causes a warning: if that host "
-      + "fails, nodes lose the API."
+      + "fails, nodes lose API access."
   ) { spec, context in
     let members = spec.hosts(with: .controlPlane)
     guard members.count > 1, let host = host(of: spec, context), members.contains(host) else {
@@ -35,8 +35,8 @@ enum EndpointRules {
     context.warning(
       NetworkRules.endpoint,
       "is the host \(host.name), one of \(members.count) with the role control-plane: if it "
-        + "fails, other nodes lose the API; \(without), or let switches use an address that all of "
-        + "these hosts have (docs/eos.md)"
+        + "fails, other nodes lose API access; \(without), or let switches use an address that "
+        + "all of these hosts have (docs/eos.md)"
     )
   }
 
@@ -51,7 +51,7 @@ enum EndpointRules {
   }
 
   private static let otherPort = SpecRule(
-    "An endpoint that is a control-plane host, with another port than `apiPort`, causes a warning."
+    "An endpoint that is a control-plane host, with a port other than `apiPort`, causes a warning."
   ) { spec, context in
     guard let host = host(of: spec, context), host.roles.contains(.controlPlane),
       spec.apiAddress.port != spec.controlPlane.port

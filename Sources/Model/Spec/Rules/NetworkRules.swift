@@ -227,8 +227,8 @@ enum NetworkRules {
   }
 
   private static let policy = SpecRule(
-    "`network.policy` needs Kubernetes 1.21, the pod network `bridge` or `flannel`, and another "
-      + "mode of kube-proxy than `userspace`."
+    "`network.policy` needs Kubernetes 1.21, the pod network `bridge` or `flannel`, and a"
+      + " kube-proxy mode other than `userspace`."
   ) { spec, context in
     guard spec.network.policy != .none, context.isSound(VersionRules.version),
       let obstacle = spec.policyObstacle

@@ -31,7 +31,7 @@ package enum OwnedContainerdSettings {
       (["state"], connections), (["grpc", "address"], connections),
       (cri + ["cni", "bin_dir"], "the pod network depends on it"),
       (cri + ["cni", "conf_dir"], "the pod network depends on it"),
-      (systemdCgroup, "it must agree with the kubelet"),
+      (systemdCgroup, "it must match the kubelet"),
       (registryDirectory, "use /etc/containerd/certs.d, or spec.registries"),
     ]
     + ["mirrors", "configs", "auths"].map {

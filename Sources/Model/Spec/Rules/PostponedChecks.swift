@@ -24,7 +24,7 @@ extension ClusterSpec {
       host: hosts.first { $0.nodeIP == .unspecified }?.name,
       "has no nodeIP, and the state directory has no address for it",
       remedy: "set its nodeIP in the spec; otherwise `kubewright up` chooses one for a new host, "
-        + "and `kubewright state pull` brings those that other operators have chosen"
+        + "and `kubewright state pull` fetches the addresses that other operators have chosen"
     )
   }
 

@@ -44,8 +44,8 @@ enum RegistryRules {
       where spec.registry(named: mirror.registry)?.login == nil {
         context.warning(
           path["mirrors"][index],
-          "gets the login of \(registry.name) if it asks containerd for one: unless you trust "
-            + "the mirror with it, remove the mirror or that login"
+          "receives the credentials of \(registry.name) if it asks containerd for them: unless "
+            + "you trust the mirror with them, remove the mirror or that login"
         )
       }
     }

@@ -42,7 +42,7 @@ enum SecurityRules {
     if flags["service-account-lookup"]?.last.flatMap(GoSyntax.boolean) == false {
       context.warning(
         path["service-account-lookup"],
-        "deleted tokens of service accounts stay valid"
+        "deleted service account tokens stay valid"
       )
     }
   }

@@ -8,8 +8,8 @@ enum SettingNameRules {
   static let all = [names, gates]
 
   private static let names = SpecRule(
-    "The release has each flag and field, and one that has a key of its own or that the "
-      + "cluster depends on has Kubewright's value: see [settings](settings.md)."
+    "Each flag and field exists in the release. A setting that has its own spec key, or that the "
+      + "cluster depends on, keeps Kubewright's value: see [settings](settings.md)."
   ) { spec, context in
     let minor = context.minor(of: spec)
     func place(
@@ -75,7 +75,7 @@ enum SettingNameRules {
       let path = place.path[gate]
       guard place.accepts(gate, .bool(value), at: path, &context), let minor else { continue }
       if Catalog.standard.lockedValue(ofGate: gate, at: minor) == !value {
-        context.error(path, "Kubernetes \(minor) has locked this gate to \(!value)")
+        context.error(path, "Kubernetes \(minor) has locked this feature gate to \(!value)")
       } else if !value, neededGates.contains(gate), spec.hasAuthenticationFile {
         context.error(path, "cannot be false: the API server's authentication depends on it")
       }
@@ -102,7 +102,7 @@ enum SettingNameRules {
         let name = (keys + [key]).joined(separator: ".")
         let path = (keys + [key]).reduce(path) { $0[$1] }
         guard !key.contains(".") else {
-          context.error(path, "write each level as a mapping of its own, without dots")
+          context.error(path, "write each level as a nested mapping, without dots")
           continue
         }
         guard accepts(name, value, at: path, &context), names.isStructure(name) else { continue }

@@ -108,7 +108,7 @@ enum SettingValueRules {
   }
 
   private static let kubeProxy = SpecRule(
-    "kube-proxy's `config` needs a kube-proxy, and sets the size of the connection table only with "
+    "kube-proxy's `config` needs a kube-proxy, and sets the size of the conntrack table only with "
       + "`conntrack: proxy`."
   ) { spec, context in
     let (path, config) = (SpecPath("spec", "network", "proxy", "config"), spec.network.proxyConfig)
@@ -122,8 +122,8 @@ enum SettingValueRules {
   }
 
   private static let podSecurity = SpecRule(
-    "`podSecurity: restricted` needs Kubernetes 1.23. With the flag `admission-control-config-file`, "
-      + "the level belongs into that file."
+    "`podSecurity: restricted` needs Kubernetes 1.23. With the flag "
+      + "`admission-control-config-file`, the level belongs in that file."
   ) { spec, context in
     let path = SpecPath("spec", "controlPlane", "podSecurity")
     guard let level = spec.controlPlane.podSecurity, level != .privileged,

@@ -28,8 +28,8 @@ enum VersionRules {
     guard release.minor > known else { return }
     context.warning(
       version,
-      "this Kubewright does not know \(release.minor) yet: hosts get what \(known) needs, if the "
-        + "programs of \(release) accept it"
+      "this Kubewright does not know \(release.minor) yet: hosts get the configuration for "
+        + "\(known), if the components of \(release) accept it"
     )
   }
 
@@ -71,7 +71,7 @@ enum VersionRules {
   }
 
   private static let digests = SpecRule(
-    "A digest in `artifacts.digests` needs the program's release in the spec. `kubernetes` has "
+    "A digest in `artifacts.digests` needs the component's release in the spec. `kubernetes` has "
       + "many files, and takes only `source`."
   ) { spec, context in
     for key in spec.artifacts.digests.keys.sorted()
@@ -82,9 +82,9 @@ enum VersionRules {
       let isNamed: Bool =
         software == .etcd ? spec.etcd.version != nil : spec.artifacts.versions[name] != nil
       if software == .kubernetes {
-        context.error(path, "must be `source`: one digest cannot fit all programs of Kubernetes")
+        context.error(path, "must be `source`: one digest cannot match all Kubernetes binaries")
       } else if !isNamed {
-        context.error(path, "a digest fits only one release: set spec.\(software.key) too")
+        context.error(path, "a digest matches only one release: set spec.\(software.key) too")
       }
     }
   }

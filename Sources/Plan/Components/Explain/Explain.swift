@@ -39,8 +39,8 @@ package enum Explain {
         host: context.host.name,
         "this host has nothing called '\(subject)'",
         remedy:
-          "name a path that `kubewright render` shows, a resource that `kubewright plan` shows, a flag of a "
-          + "program that runs there, or a field of its configuration file"
+          "name a path that `kubewright render` shows, a resource that `kubewright plan` shows, a "
+          + "flag of a component that runs there, or a field of its configuration file"
       )
     }
     return lines

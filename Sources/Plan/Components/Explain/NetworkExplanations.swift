@@ -68,10 +68,10 @@ enum ConntrackExplanation {
   static func lines(_ context: HostContext) -> [String] {
     let verdict =
       if let reason = Conntrack.reason(context) {
-        "kube-proxy leaves the kernel's connection table alone on \(context.host.name): "
+        "kube-proxy leaves the kernel's conntrack table alone on \(context.host.name): "
           + "\(reason.rawValue)."
       } else {
-        "kube-proxy sizes the kernel's connection table on \(context.host.name): "
+        "kube-proxy sizes the kernel's conntrack table on \(context.host.name): "
           + "spec.network.proxy.conntrack is 'proxy', and its kernel is 4.0 or newer."
       }
     return [

@@ -65,7 +65,7 @@ struct Arguments: Sendable {
         throw Failure(.internalError, "--\(flag.name) is given to \(program) twice")
       }
       guard SettingNames(flagsOf: program)?.setting(flag.name)?.reason != nil else {
-        throw Failure(.internalError, "--\(flag.name) of \(program) has no reason to explain it")
+        throw Failure(.internalError, "--\(flag.name) of \(program) has no documented reason")
       }
       guard knows(flag.name) else {
         guard flag.need == .ifKnown else {

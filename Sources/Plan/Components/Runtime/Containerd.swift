@@ -194,7 +194,7 @@ package enum Containerd: Component {
         host: context.host.name,
         "containerd cannot move from \(TerminalText.escape(current)) to \(root) while it has containers",
         why: "it would lose track of them, and they would keep running",
-        remedy: "take out \(context.host.source(of: ["runtime", "containerd", "root"])), or run "
+        remedy: "remove \(context.host.source(of: ["runtime", "containerd", "root"])), or run "
           + "`kubewright reset --host \(context.host.name)` first; Docker must be stopped too"
           + context.cluster.caution(beforeResetOf: context.host.name)
       )

@@ -8,6 +8,6 @@ extension ClusterSpec {
   package func caution(beforeResetOf host: String) -> String {
     guard hosts(with: .etcd).map(\.name) == [host] else { return "" }
     return "; a reset deletes the cluster's only data and its snapshots, so give another host the "
-      + "role etcd and run `kubewright up` before"
+      + "role etcd and run `kubewright up` first"
   }
 }

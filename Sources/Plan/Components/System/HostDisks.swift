@@ -65,19 +65,20 @@ package struct HostDisks {
         : "/etc/fstab or a mount unit lists \(point)"
     }
     let below: [String] = affected.map(\.path).filter { !points.contains($0) }
-    if !below.isEmpty { why.append("the missing data is that of \(Self.list(below))") }
+    if !below.isEmpty { why.append("the missing data belongs to \(Self.list(below))") }
     // No run has seen these disks, so the data that is in use may never have been on them.
     let stale: String =
       points.contains(where: before.isMounted)
       ? ""
-      : "if the host has always run without that disk, remove its entry: a mount would hide the present data\n  "
+      : "if the host has always run without that disk, remove its entry: a mount would hide the "
+        + "current data\n  "
     return Failure(
       .preflight,
       host: host,
       "\(Self.list(points)) \(points.count == 1 ? "is" : "are") not mounted",
       why: why.joined(separator: "\n"),
       remedy: stale + mounting(points, for: affected)
-        + "\n  if the disk is gone for good, remove it from "
+        + "\n  if the disk is permanently gone, remove it from "
         + "/etc/fstab, \(Self.accepting)"
     )
   }
@@ -108,7 +109,7 @@ package struct HostDisks {
     var (why, commands): ([String], [String]) = ([], [])
     for directory in lost {
       let (path, target) = (Shell.quote(directory.path), before.links[directory.path] ?? "")
-      why.append("\(directory.path) led to \(target) at the last run")
+      why.append("\(directory.path) pointed to \(target) at the last run")
       commands.append("{ [ ! -e \(path) ] || mv \(path) \(path).without-link; }")
       commands.append("ln -s \(Shell.quote(target)) \(path)")
     }

@@ -99,7 +99,7 @@ struct NetworkDiagnosis: LinkDiagnosis {
       )
     case .wrongName:
       return finding(
-        "the endpoint's certificate is for another name than \(probe.endpointHost)",
+        "the endpoint's certificate is not valid for \(probe.endpointHost)",
         why: message,
         remedy: "use the endpoint's name from AWS, not an address or an alias: aws eks"
           + " describe-cluster --name \(Shell.quote(probe.cluster)) --query cluster.endpoint"

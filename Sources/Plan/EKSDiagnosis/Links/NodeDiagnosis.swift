@@ -83,7 +83,7 @@ struct NodeDiagnosis: LinkDiagnosis {
           as: .step,
           "the node is registered, but its kubelet has not reported yet",
           why: Self.lastError(of: evidence.kubelet.log),
-          remedy: "wait a moment; if the error stays, see `journalctl -u \(probe.kubeletUnit)`"
+          remedy: "wait a moment; if the error persists, see `journalctl -u \(probe.kubeletUnit)`"
         )
       ]
     }

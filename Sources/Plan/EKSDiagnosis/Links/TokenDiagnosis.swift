@@ -46,8 +46,8 @@ struct TokenDiagnosis: LinkDiagnosis {
       "the cluster's API failed to return the host's node",
       why: node.exitCode == 0 ? "HTTP \(node.status): \(node.message)" : node.message,
       remedy:
-        "try again; if the error stays, check the cluster's health: aws eks describe-cluster --name"
-        + " \(Shell.quote(probe.cluster)) --query cluster.health"
+        "try again; if the error persists, check the cluster's health: aws eks describe-cluster "
+        + "--name \(Shell.quote(probe.cluster)) --query cluster.health"
     )
   }
 

@@ -112,7 +112,7 @@ struct TrafficBlock: Sendable, Equatable {
       return nil
     }
     return Self(
-      what: "a route leads elsewhere: \(words.joined(separator: " "))",
+      what: "a route diverts the traffic: \(words.joined(separator: " "))",
       command: "ip route del "
         + (head + (gateway.map { ["via", $0] } ?? [])).joined(separator: " ")
     )

@@ -34,7 +34,7 @@ package enum UnfinishedOperation: Sendable, Equatable {
   var summary: String {
     switch self {
     case .restore(_, .stopped): "a restore is unfinished, and the cluster is stopped"
-    case .restore: "a restore is unfinished; the data is back"
+    case .restore: "a restore is unfinished; the data is restored"
     case .rotation(let subject, _): "the rotation of \(subject) is unfinished"
     case .reboot(_, let pending, _):
       "a reboot is unfinished on \(pending.prefix(5).joined(separator: ", "))"

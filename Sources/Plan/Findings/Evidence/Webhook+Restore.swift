@@ -25,8 +25,8 @@ extension [APIEvidence.Webhook] {
       why: "the API rejects writes without their answer, and their pods may need those writes",
       remedy: """
         if their pods are gone, run `kubectl get -o yaml \(objects) >webhooks.yaml && kubectl \
-        delete -f webhooks.yaml`, and repeat the restore without --again; their rules do not hold \
-        until you run `kubectl create -f webhooks.yaml`
+        delete -f webhooks.yaml`, and repeat the restore without --again; their rules are not \
+        enforced until you run `kubectl create -f webhooks.yaml`
         """
     )
   }

@@ -37,7 +37,7 @@ package struct SharedKeys: Sendable {
     removals.removeAll { Self.revokes($0.change) }
     let user: String = TerminalText.escape(users?.first ?? "a node")
     return [
-      "the keys that all workers once shared keep their rights, because \(user) may still use "
+      "the keys that all workers once shared keep their permissions, because \(user) may still use "
         + "them; `kubewright up` revokes them once it reaches every node, so add nodes outside "
         + "the spec to it, or remove them with `kubectl delete node`"
     ]

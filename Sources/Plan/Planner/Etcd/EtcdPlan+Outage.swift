@@ -28,7 +28,7 @@ extension EtcdPlan {
     changing += (retiring + leaving).filter { $0.reason == .unwanted }.map(\.name)
     guard !changing.isEmpty else { return }
     throw found.outage.refusal(
-      to: "change the members of etcd",
+      to: "change the etcd members",
       because:
         "\(changing.joined(separator: ", ")) would join, move or leave, which needs all members"
     )

@@ -15,11 +15,12 @@ package enum EtcdRefusal {
       }
     let first =
       clusters.isGuess
-      ? "nothing tells which is newer, so look at both; to keep \(clusters.identity.id ?? "")"
+      ? "Kubewright cannot tell which data is newer, so inspect both; to keep "
+        + "\(clusters.identity.id ?? "")"
       : "mount the right disk at /var/lib/etcd; if there is none"
     return Failure(
       .state,
-      "the hosts of etcd belong to two clusters",
+      "the etcd hosts belong to two clusters",
       why: strays.map { "\($0) is \(clusters.problems[$0] ?? "")" }.joined(separator: "\n"),
       remedy: Remedy("\(first), \(way)")
     )
@@ -32,7 +33,7 @@ package enum EtcdRefusal {
   )
 
   static let secondCluster: String =
-    "for a second cluster, change metadata.name: only then does it get keys of its own"
+    "for a second cluster, change metadata.name: only then does it get its own keys"
 
   static func noData(gone: [String], _ record: EtcdRecord, _ rescue: EtcdRescue) -> Failure {
     let folders = Set((record.adoptedData ?? [:]).values).union(["/var/lib/etcd"]).sorted()
@@ -60,7 +61,11 @@ package enum EtcdRefusal {
       .state,
       host: host,
       "etcd cannot start without \(lost.joined(separator: ", "))",
-      why: "an interrupted run has begun a cluster of \(founders.joined(separator: ", "))",
+      why:
+        """
+        an interrupted run has started to bootstrap a cluster of \
+        \(founders.joined(separator: ", "))
+        """,
       remedy: startOthers
     )
   }
@@ -68,8 +73,8 @@ package enum EtcdRefusal {
   static func allMoved(_ hosts: [String]) -> Failure {
     Failure(
       .state,
-      "the members of etcd cannot get new addresses all at once",
-      why: "they find each other by the previous ones: \(hosts.joined(separator: ", "))",
+      "the etcd members cannot get new addresses all at once",
+      why: "they find each other by the previous addresses: \(hosts.joined(separator: ", "))",
       remedy: Remedy(
         """
         keep the previous address of one host, also in the spec, until `kubewright up` is done; only \
@@ -126,11 +131,11 @@ package enum EtcdRefusal {
 
   /// The remedy for hosts whose members have to start before they can leave.
   static func returning(_ hosts: [String]) -> Remedy {
-    "\(.giveEtcdRole(hosts)) in the spec and \(repair); then take the role away"
+    "\(.giveEtcdRole(hosts)) in the spec and \(repair); then remove the role"
   }
 
   private static func regainQuorum(_ rescue: EtcdRescue) -> Remedy {
-    "\(startOthers)\n  if most members are lost for good, \(rescue.remedy())"
+    "\(startOthers)\n  if most members are permanently lost, \(rescue.remedy())"
   }
 
   private static let silent = "etcd, which has lost its quorum: no member answers"

@@ -20,6 +20,9 @@ struct EtcdRescue: Sendable {
     if let snapshot { way = "\(snapshot); or \(way)" }
     guard let holder = holders.first else { return way }
     return
-      "continue with the data of one member: \(.restoreFrom(holder)); or \(way) (`kubewright status` tells which is newest)"
+      """
+      continue with the data of one member: \(.restoreFrom(holder)); or \(way) (`kubewright \
+      status` shows which is newest)
+      """
   }
 }

@@ -96,8 +96,8 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
     case .done: nil
     case .upgrade: "now the upgrade to \(later.first?.kubernetes.description ?? version)"
     case .afterDepartures:
-      "now another plan, so that no routes and firewall rules for former hosts and roles are left"
-    case .charts, .afterCreation: "now another plan, in which the charts see what has changed"
+      "planning again, to remove the routes and firewall rules of previous hosts and roles"
+    case .charts, .afterCreation: "planning again, to render the charts against the updated cluster"
     case .afterRepair: "the cluster works again, so all of it can be compared with the spec"
     }
   }

@@ -76,7 +76,7 @@ struct PlanMeaning {
     // A renewal or a reboot ignores another release in the spec.
     let installs: Bool = hosts.contains(where: \.changesBinary) || !plan.later.isEmpty
     guard installs, let first = observedState.release, first != last else { return risks }
-    if first.minor < last.minor { risks.append("only a restore leads back") }
+    if first.minor < last.minor { risks.append("only a restore can undo this") }
     let way: String = "\(first) to \(last)"
     let snapshots: [String] = plan.steps.flatMap { step -> [String] in
       guard case .saveEtcd(let release?) = step.action else { return [] }

@@ -114,7 +114,7 @@ package enum PlanOverview {
     ]
     let counts =
       nouns.map { kind, noun in (ids.count { $0.kind == kind }, noun) } + [(objects, "API object")]
-    let keys = "  + \(credentials) keys and certificates, made on this machine"
+    let keys = "  + \(credentials) keys and certificates, generated on this machine"
     return PlanText.wrapped("  + ", counts.filter { $0.0 > 0 }.map { $0.counting($1) })
       + (credentials > 0 ? [keys] : [])
   }

@@ -108,7 +108,10 @@ package enum PlanText {
 
   package static func skipped(_ plan: ClusterPlan) -> [String] {
     [
-      ("Skipped, because they do not work; run `kubewright up` again when they do", plan.leftOut),
+      (
+        "Skipped, because they are unavailable; run `kubewright up` again when they recover",
+        plan.leftOut
+      ),
       ("Left over, and not changed by this plan", plan.leftovers),
     ].flatMap { title, items in items.isEmpty ? [] : [title] + items.map { $0.indented(by: 2) } }
   }

@@ -35,7 +35,7 @@ package struct Announcement: Sendable, Equatable {
     let isValid: Bool =
       provider.wholeMatch(of: #/[a-z0-9-]{1,32}://[A-Za-z0-9._:/@-]{1,200}/#) != nil
     guard group.providerID == nil ? provider.isEmpty : isValid else {
-      throw malformed("the provider ID \(Excerpt.quoted(provider)) does not fit join.providerID")
+      throw malformed("the provider ID \(Excerpt.quoted(provider)) does not match join.providerID")
     }
     self.group = group.name
     self.name = name

@@ -121,7 +121,7 @@ package enum ContainerdChecks {
       }
       return fault(
         "cannot go back to its distribution's containerd while it is a node",
-        why: "its pods need the programs of the project's containerd",
+        why: "its pods need the binaries of the project's containerd",
         remedy: "\(remedy) again, or run `kubewright reset --host \(host.host)` first"
           + observedState.cluster.caution(beforeResetOf: host.host)
       )

@@ -109,7 +109,7 @@ struct DiscardedSettings {
     guard !facts.swaps.isEmpty, taken.contains(where: { $0.id.kind == SwapOff.kind }) else {
       return nil
     }
-    return "`up` turns off the swap on \(facts.swaps.joined(separator: ", ")), also after a reboot"
+    return "`up` turns off the swap on \(facts.swaps.joined(separator: ", ")), even after a reboot"
       + "; `system: {swap: keep}` keeps it"
   }
 

@@ -110,8 +110,9 @@ package enum EKSChecks {
     return Failure(
       .preflight,
       host: host.name,
-      "has no program `aws`, which gets its tokens",
-      remedy: "install the AWS CLI there, or set spec.controlPlane.eks.authenticator to another"
+      "has no `aws` command, which gets its tokens",
+      remedy:
+        "install the AWS CLI there, or set spec.controlPlane.eks.authenticator to another value"
     )
   }
 

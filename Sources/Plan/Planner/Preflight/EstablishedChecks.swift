@@ -23,8 +23,8 @@ package enum EstablishedChecks {
         Failure(
           .preflight,
           host: host,
-          "its profile cannot change while it is a member of etcd",
-          why: "etcd's data are in \(old), and would be in \(new)",
+          "its profile cannot change while it is an etcd member",
+          why: "etcd's data is in \(old), and would be in \(new)",
           remedy: "restore the host's profile, or run `kubewright reset --host \(host)` first"
             + cluster.caution(beforeResetOf: host)
         )
@@ -35,7 +35,7 @@ package enum EstablishedChecks {
         Failure(
           .preflight,
           host: host,
-          "has the data of a cluster of its own, which would be deleted",
+          "has the data of a self-managed cluster, which would be deleted",
           why: "controlPlane.eks makes it a worker of Amazon EKS",
           remedy:
             "use other hosts; or run `kubewright backup` and then `kubewright reset` with the "
@@ -50,7 +50,7 @@ package enum EstablishedChecks {
         Failure(
           .preflight,
           host: host,
-          "its pods run in \(old.rawValue), and would all end if \(new.rawValue) replaced it",
+          "its pods run in \(old.rawValue), and would all stop if \(new.rawValue) replaced it",
           remedy: isAlone
             ? "this host has the cluster's only data: give another host the role etcd first, or use "
               + "`kubewright backup`, `kubewright reset` and `kubewright restore`"
@@ -103,7 +103,7 @@ package enum EstablishedChecks {
             : "running pods are connected by the type \(former.podNetwork.rawValue)",
           remedy:
             "restore the previous cni.type: the pod network of a running cluster cannot change; a "
-            + "cluster without data is quickly made again with `kubewright reset` and `kubewright up`"
+            + "cluster without data can be recreated with `kubewright reset` and `kubewright up`"
         )
       )
     }
@@ -115,9 +115,9 @@ package enum EstablishedChecks {
           .preflight,
           "network.cni.backend \(cluster.network.flannelBackend.rawValue) is not the cluster's backend",
           why: "flannel leaves the routes and the tunnel of \(backend.rawValue) in place, so a "
-            + "running cluster can neither begin nor cease to use WireGuard",
+            + "running cluster cannot switch to or from WireGuard",
           remedy: "restore the backend \(backend.rawValue); or run `kubewright backup` and "
-            + "`kubewright reset`, and make the cluster again"
+            + "`kubewright reset`, and recreate the cluster"
         )
       )
     }
@@ -149,7 +149,7 @@ package enum EstablishedChecks {
         "\(link.path) is a directory, and Kubewright needs a link to \(link.target) there",
         why: item.resource.reason,
         remedy:
-          "stop the programs that use the directory, move it to \(link.target), and run "
+          "stop the processes that use the directory, move it to \(link.target), and run "
           + "`ln -s \(link.target) \(link.path)`; if nobody needs it, delete it"
       )
     }

@@ -29,7 +29,7 @@ package struct HandlerFiles {
     guard host.observed[program.id]?.exists == false,
       !program.packages.contains(where: { changes(Package.kind, $0) })
     else { return }
-    let what = "has no program \(program.path)" + (program.path.hasPrefix("/") ? "" : " in PATH")
+    let what = "has no binary \(program.path)" + (program.path.hasPrefix("/") ? "" : " in PATH")
     let remedy =
       program.path == Handlers.clearContainersRuntime
       ? "Clear Containers is discontinued, and Kubewright knows no repository for it: use the type "

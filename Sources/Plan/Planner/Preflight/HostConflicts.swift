@@ -138,7 +138,7 @@ struct HostConflicts {
         why: "both have the machine id \(id)",
         remedy: isSame
           ? "use a different machine for each host of the spec"
-          : "give it an id of its own: as root, run `: >/etc/machine-id; "
+          : "give it a unique machine ID: as root, run `: >/etc/machine-id; "
             + "rm -f /var/lib/dbus/machine-id; reboot`"
       )
     }

@@ -39,8 +39,8 @@ package enum IdentityChecks {
         let former = recorded[host.name], now.manifestCluster != nil, !host.losesDisk(by: now),
         now.machineID != former.machineID
       else { return nil }
-      return "\(host.name) is a clone of the machine at \(address): turn that one off for good, "
-        + "or both will run its pods and services"
+      return "\(host.name) is a clone of the machine at \(address): shut that machine down "
+        + "permanently, or both will run its pods and services"
     }
   }
 
@@ -97,8 +97,8 @@ package enum IdentityChecks {
       host: host,
       "its address leads to a machine that has joined as \(other)",
       remedy:
-        "correct the name or the address in the spec; if the machine of \(host) is gone, take "
-        + "it out of the spec, and `kubewright up` deletes its node; if this is a clone of \(other), "
+        "correct the name or the address in the spec; if the machine of \(host) is gone, remove "
+        + "it from the spec, and `kubewright up` deletes its node; if this is a clone of \(other), "
         + "delete /var/lib/kubewright/identity on the clone, and reset \(host)"
     )
   }

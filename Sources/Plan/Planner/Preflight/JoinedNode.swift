@@ -31,7 +31,7 @@ struct JoinedNode {
       remedy:
         "use the AWS credentials (AWS_PROFILE) and the settings in controlPlane.eks with which "
         + "the host joined; to move it to this cluster, run `kubewright reset --host \(host.host)` "
-        + "with those first"
+        + "with those settings first"
     )
   }
 

@@ -93,7 +93,7 @@ package enum KeyChecks {
         .state,
         host: host,
         "encrypts secrets with a key that this state directory does not have",
-        why: "without it, nobody could read the cluster's secrets any more",
+        why: "without that key, the cluster's secrets would become unreadable",
         remedy: unlessMissed(
           "use the newest state directory, or put pki/encryption back from a backup; the host has the "
             + "key in /etc/kubernetes/encryption-config.yaml"
@@ -143,8 +143,8 @@ package enum KeyChecks {
       Failure(
         .state,
         host: host,
-        "signs the tokens of service accounts with a key that this state directory does not have",
-        why: "without it, pods could not use the API any more",
+        "signs service account tokens with a key that this state directory does not have",
+        why: "without that key, pods could not use the API any more",
         remedy: unlessMissed(
           "use the newest state directory; if it is lost, copy /etc/kubernetes/pki/sa.key of the host "
             + "to pki/service-account.key"
@@ -157,9 +157,9 @@ package enum KeyChecks {
   private static func unlessMissed(_ remedy: String) -> Remedy {
     """
     \(remedy)
-      if the host was away while you replaced the key, \(.restoreFormerRoles) and apply \
+      if the host was offline while you replaced the key, \(.restoreFormerRoles) and apply \
     that
-      or move this state directory away, and get the keys:
+      or move this state directory aside, and get the keys:
       \(MissingKeys.remedy)
     """
   }
@@ -190,7 +190,7 @@ package enum KeyChecks {
       "belongs to a cluster '\(cluster)' with another CA than the one in this state directory",
       why: why,
       remedy:
-        "correct its address in the spec, or move this state directory away first\n  "
+        "correct its address in the spec, or move this state directory aside first\n  "
         + MissingKeys.remedy
     )
   }

@@ -60,7 +60,7 @@ struct Leftovers {
     return Conflict(
       .fatal,
       "has interfaces of another pod network: \(names.joined(separator: ", "))",
-      why: "their addresses, routes and rules would take the traffic of pods",
+      why: "their addresses, routes and rules would capture the traffic of pods",
       remedy: "remove that network's software, and reboot the host"
     )
   }
@@ -92,7 +92,7 @@ struct Leftovers {
       .doubtful,
       "`up` changes the policy of the iptables chain FORWARD to ACCEPT",
       why: "Kubewright has no rules of its own for the traffic of this pod network",
-      remedy: "add rules for what the host must not forward"
+      remedy: "add rules for the traffic that the host must not forward"
     )
   }
 
@@ -102,8 +102,8 @@ struct Leftovers {
     else { return nil }
     return Conflict(
       .fatal,
-      "its containerd listens on another socket than /run/containerd/containerd.sock",
-      why: "its present clients would lose their containers",
+      "its containerd listens on a socket other than /run/containerd/containerd.sock",
+      why: "its current clients would lose their containers",
       remedy: "remove grpc.address from /etc/containerd/config.toml, and point them to that socket"
     )
   }

@@ -58,7 +58,7 @@ package enum MachineChecks {
     let oldestSystemd: Int = isSwitch ? SystemdRelease.minimumOnEOS : SystemdRelease.minimum
     if facts.initSystem != "systemd" || facts.systemdVersion < oldestSystemd {
       fault(
-        "needs systemd \(oldestSystemd) or newer as process 1",
+        "needs systemd \(oldestSystemd) or newer as PID 1",
         why: "found \(facts.initSystem) \(facts.systemdVersion)",
         remedy: isSwitch
           ? "upgrade the switch; the oldest supported release is \(SystemdRelease.oldestEOS)"
@@ -68,7 +68,7 @@ package enum MachineChecks {
     if let owner = facts.manifestCluster, owner != cluster.name {
       fault(
         "belongs to the cluster '\(owner)' already",
-        why: "its manifest says so",
+        why: "its manifest names that cluster",
         remedy: wayBack(to: owner)
       )
     }
@@ -77,8 +77,8 @@ package enum MachineChecks {
         "has a cluster that Kubewright did not install",
         why: facts.foreign.joined(separator: ", "),
         remedy:
-          "`kubewright adopt` takes over a cluster of kubeadm, or one made by hand; remove another one "
-          + "with its own tool first, and delete these paths if they stay"
+          "`kubewright adopt` takes over a cluster of kubeadm, or one made by hand; remove any "
+          + "other cluster with its own tool first, and delete these paths if they remain"
       )
     }
     faults += addressFaults(of: host, facts: facts)
@@ -148,7 +148,7 @@ package enum MachineChecks {
           host: host.name,
           "port \(holder.port) (\(service.program)) is in use",
           why: holder.program.isEmpty ? nil : "by \(holder.program)",
-          remedy: "stop the program that uses the port"
+          remedy: "stop the process that uses the port"
         )
       }
     }

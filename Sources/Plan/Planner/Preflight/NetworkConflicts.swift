@@ -55,11 +55,11 @@ struct NetworkConflicts {
     let what = "its \(use)\(more) overlaps \(key) \(network)"
     let remedy = remedy(key, or: "remove it from the host")
     if !fatal.isEmpty {
-      let why = "the host cannot tell these addresses from the cluster's"
+      let why = "the host cannot distinguish these addresses from the cluster's"
       return Conflict(.fatal, what, why: why, remedy: remedy)
     }
     guard use.network.prefix < network.prefix else {
-      let why = "Kubewright keeps the route, and adds none of its own for that subnet"
+      let why = "Kubewright keeps the route, and adds no route for that subnet"
       return Conflict(.doubtful, what, why: why, remedy: "if that is not intended, \(remedy)")
     }
     guard !isRunning else { return nil }

@@ -30,7 +30,7 @@ package enum PackageChecks {
       return Failure(
         .preflight,
         host: host.host,
-        "cannot install programs in \(place)",
+        "cannot install binaries in \(place)",
         why: "its file system is read-only",
         remedy: "make it writable, or use another distribution"
       )
@@ -146,8 +146,8 @@ package enum PackageChecks {
     }
     if !guarded.isEmpty {
       warnings.append(
-        "fapolicyd runs on \(list(guarded)), and by default blocks programs that are not from "
-          + "packages: allow those of the cluster in /etc/fapolicyd/rules.d"
+        "fapolicyd runs on \(list(guarded)), and by default blocks binaries that are not from "
+          + "packages: allow the cluster's binaries in /etc/fapolicyd/rules.d"
       )
     }
     return warnings

@@ -56,7 +56,7 @@ package enum PolicyEnforcement: Sendable {
       return "its kernel has no module ip_set"
     }
     return facts.packageManager == nil && facts.tools["ipset"] == nil
-      ? "it has neither the program `ipset` nor a package manager" : nil
+      ? "it has neither `ipset` nor a package manager" : nil
   }
 
   static func faults(of host: HostSpec, in cluster: ClusterSpec, facts: HostFacts) -> [Failure] {
@@ -69,7 +69,11 @@ package enum PolicyEnforcement: Sendable {
         host: host.name,
         "cannot run kube-router, so no NetworkPolicy would protect its pods",
         why: why,
-        remedy: "give the role worker only to hosts that can, or remove spec.network.policy"
+        remedy:
+          """
+          give the role worker only to hosts that can run kube-router, or remove \
+          spec.network.policy
+          """
       )
     ]
   }

@@ -94,7 +94,7 @@ package struct PortProbe: Sendable {
         allow
       ),
       (
-        .unknown, false, "cannot be tried", "install bash or curl on the hosts that they start from"
+        .unknown, false, "cannot be tested", "install bash or curl on the source hosts"
       ),
     ]
     var (failures, warnings): ([Failure], [String]) = ([], [])

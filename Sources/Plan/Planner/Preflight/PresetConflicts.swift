@@ -24,7 +24,7 @@ struct PresetConflicts {
       .fatal,
       "cannot run \(preset.title)",
       why: "it has no images for \(host.facts.architecture.rawValue)",
-      remedy: "use another host, or do without \(preset.title)"
+      remedy: "use another host, or turn off \(preset.title)"
     )
   }
 
@@ -82,7 +82,7 @@ struct PresetConflicts {
       .doubtful,
       "its firewalld rejects the packets for \(preset.title)'s proxies",
       why: "policies with DNS or HTTP rules, and its Ingress and Gateway, need them",
-      remedy: "to use those, turn firewalld off"
+      remedy: "to use those features, turn firewalld off"
     )
   }
 

@@ -41,7 +41,7 @@ enum ProfileChecks {
       faults.append(
         fault(
           host,
-          "has no program `mke2fs`: Kubewright keeps its files in an ext4 image on flash",
+          "has no `mke2fs` command: Kubewright keeps its files in an ext4 image on flash",
           why: "/mnt/flash has the file system \(flash.fileSystem), without owners and links",
           remedy: "install e2fsprogs there, or mount a Linux file system at "
             + "\(FlashImage.mountPoint) at the start of /mnt/flash/rc.eos"
@@ -53,7 +53,7 @@ enum ProfileChecks {
         fault(
           host,
           "its SSH login is in a VRF, and Kubewright cannot leave it",
-          why: "the services run in the default VRF, and the switch has no program `nsenter`",
+          why: "the services run in the default VRF, and the switch has no `nsenter` command",
           remedy: "install nsenter there, or set ssh.address to an address in the default VRF"
         )
       )
@@ -72,7 +72,7 @@ enum ProfileChecks {
       guard facts.tools[program] == nil, named.insert(program).inserted else { return nil }
       return fault(
         host,
-        "has no program `\(program)`: \(need)",
+        "has no command `\(program)`: \(need)",
         why:
           "Kubewright installs no packages there: the host has no package manager, or loses packages at a reload",
         remedy: "install \(program) there"

@@ -34,7 +34,7 @@ struct ResolverConflicts {
           "pods cannot use its name server \(server)",
           why: host.facts.hasNameServer == true
             ? "CoreDNS would forward queries to itself, and stop"
-            : "they resolve no name outside the cluster",
+            : "pods cannot resolve names outside the cluster",
           remedy: Self.remedy
         )
       ]
@@ -45,7 +45,10 @@ struct ResolverConflicts {
         .doubtful,
         "has no name server for the DNS pods",
         why:
-          "they avoid this node; if most nodes have none, no pod resolves names outside the cluster",
+          """
+          DNS pods avoid this node; if most nodes have none, no pod resolves names outside the \
+          cluster
+          """,
         remedy: Self.remedy
       )
     ]

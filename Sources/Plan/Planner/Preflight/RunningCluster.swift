@@ -110,7 +110,7 @@ package struct RunningCluster: Sendable, Equatable {
   private func releaseFaults(_ cluster: ClusterSpec) -> [Failure] {
     let wanted = cluster.kubernetes.version
     let restore: String =
-      wayBack.map { "go back, and lose all changes since the upgrade began: \($0)" }
+      wayBack.map { "roll back, and lose all changes since the upgrade began: \($0)" }
       ?? "run `kubewright restore` with a backup from before the upgrade"
     func fault(_ host: String?, _ running: KubernetesVersion) -> Failure? {
       guard wanted.minor < running.minor else { return nil }
@@ -119,7 +119,7 @@ package struct RunningCluster: Sendable, Equatable {
         host: host,
         (host == nil ? "the cluster last ran" : "runs")
           + " Kubernetes \(running), which cannot go back to \(wanted)",
-        why: "an older minor does not read what a newer one wrote to etcd"
+        why: "an older minor cannot read the data that a newer minor wrote to etcd"
           + (host == nil ? "; the release is from state.json in the state directory" : ""),
         remedy: Remedy("\(.setRelease(running.minor)) or later, or \(restore)")
       )
@@ -188,8 +188,8 @@ package struct RunningCluster: Sendable, Equatable {
         "is a new machine, but the node with this name still runs on \(address.first)",
         why: "both machines would run its pods",
         remedy:
-          "give the new machine another name; or turn the previous one off for good, and wait "
-          + "a minute until its node is no longer Ready"
+          "give the new machine another name; or shut the previous machine down permanently, and "
+          + "wait a minute until its node is no longer Ready"
       )
     }
   }

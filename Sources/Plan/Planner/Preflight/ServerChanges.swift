@@ -138,7 +138,9 @@ package struct ServerChanges {
       what,
       why: (found.prefix(10) + rest).joined(separator: "\n"),
       remedy:
-        "restore the previous value; or delete these services, or make them again inside the new range"
+        """
+        restore the previous value; or delete these services, or recreate them inside the new range
+        """
     )
   }
 
@@ -157,8 +159,8 @@ package struct ServerChanges {
     return Failure(
       .preflight,
       "controlPlane.tokenIssuer lacks the cluster's issuer \(TerminalText.escape(lost))",
-      why: "pods would lose the API until they get new tokens, which takes up to an hour",
-      remedy: "\(before)set it to \(both) and run `kubewright up`; take the second one out an "
+      why: "pods would lose API access until they get new tokens, which takes up to an hour",
+      remedy: "\(before)set it to \(both) and run `kubewright up`; remove the second issuer an "
         + "hour later"
     )
   }

@@ -47,18 +47,18 @@ extension ObservedState {
     guard !cutOff.isEmpty else { return [] }
     var failure = Failure(
       .preflight,
-      "\(ShortList.of(cutOff)) would lose the API while the control plane moves",
+      "\(ShortList.of(cutOff)) would lose API access while the control plane moves",
       why:
         "it stops on \(ShortList.of(former)) before nodes learn its new address, and after about "
         + "a minute services lose their pods there"
     )
     let repair: String =
-      "\n  the API on \(ShortList.of(former)) did not list the nodes; if it is broken for good, run "
-      + "`systemctl stop kube-apiserver` there, and one run is enough"
+      "\n  the API on \(ShortList.of(former)) did not list the nodes; if it is permanently "
+      + "broken, run `systemctl stop kube-apiserver` there, and one run is enough"
     failure.recommend(
       """
       \(.keepControlPlaneRole(former)), and run `kubewright up` with the rest of this edit; then \
-      take the role away, and run it again\(ready == nil ? repair : "")
+      remove the role, and run it again\(ready == nil ? repair : "")
       """
     )
     return [failure]

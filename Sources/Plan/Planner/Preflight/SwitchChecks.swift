@@ -69,7 +69,7 @@ enum SwitchChecks {
     else { return nil }
     return "pods on \(host.spec.name) will have \(facts.memoryMiB - reserved.total) of its "
       + "\(facts.memoryMiB) MiB, because the rest is reserved for EOS and Kubernetes; the kubelet "
-      + "ends pods that do not fit, so set kubelet.config.systemReserved.memory if they need more"
+      + "evicts pods that do not fit, so set kubelet.config.systemReserved.memory if they need more"
   }
 
   static func warnings(_ observedState: ObservedState) -> [String] {

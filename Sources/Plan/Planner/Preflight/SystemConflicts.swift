@@ -26,7 +26,7 @@ struct SystemConflicts {
       .doubtful,
       "gets the cgroup driver \(driver), although the spec names systemd",
       why: "it has cgroup version 1, or its containers already use that driver",
-      remedy: "take the driver out of its settings"
+      remedy: "remove the driver from its settings"
     )
   }
 
@@ -38,7 +38,7 @@ struct SystemConflicts {
     return Conflict(
       .doubtful,
       "its API server moves from port \(port) to \(cluster.controlPlane.port)",
-      why: "nodes lose the API until `up` has changed them too, and people need new kubeconfigs",
+      why: "nodes lose API access until `up` has changed them too, and people need new kubeconfigs",
       remedy: "set controlPlane.apiPort to \(port) to keep it"
     )
   }
@@ -122,7 +122,7 @@ struct SystemConflicts {
       system.noexecMounts[folder].map { point in
         Conflict(
           .fatal,
-          "cannot run programs in \(folder)",
+          "cannot run binaries in \(folder)",
           why: "\(point) is mounted with noexec",
           remedy: "run `\(Shell.command(["mount", "-o", "remount,exec", point]))`, and remove the "
             + "option from /etc/fstab"

@@ -27,8 +27,8 @@ package enum UpgradeChecks {
     }
     if brings(.boundTokens) {
       warnings.append(
-        "the tokens of pods will expire after an hour: programs with old client libraries, which read "
-          + "their token only once, will then lose the API; update them first"
+        "the tokens of pods will expire after an hour: applications with old client libraries, "
+          + "which read their token only once, will then lose API access; update them first"
       )
     }
     var before = cluster
@@ -114,7 +114,7 @@ package enum UpgradeChecks {
         why: why,
         remedy:
           "put etcd \(min(stop ?? wanted, wanted)) into the directory in spec.artifacts.sources, "
-          + "or remove its etcd so that the next source counts"
+          + "or remove its etcd so that the next source is used"
       )
     }
     return Array(faults.prefix(1))
@@ -133,7 +133,7 @@ package enum UpgradeChecks {
       faults += observedState.cluster.rulesBroken(by: release).map { rule in
         Failure(
           .preflight,
-          "the upgrade passes \(release), which does not work with this spec",
+          "the upgrade passes through \(release), which does not work with this spec",
           why: rule,
           remedy: "set kubernetes.version to a release before it and run up, then change the spec"
         )

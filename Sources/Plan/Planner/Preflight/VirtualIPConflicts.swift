@@ -57,7 +57,7 @@ package struct VirtualIPConflicts {
       host: host,
       "the virtual IP \(address) is in use",
       why: why,
-      remedy: "set spec.controlPlane.virtualIP to a free address, or stop what uses this one"
+      remedy: "set spec.controlPlane.virtualIP to a free address, or release this address"
     )
   }
 
@@ -76,7 +76,7 @@ package struct VirtualIPConflicts {
       "its own keepalived collides with the virtual IP \(address)",
       why: hasAddress
         ? "/etc/keepalived has that address"
-        : "/etc/keepalived has the virtual_router_id \(id), which follows from that address",
+        : "/etc/keepalived has the virtual_router_id \(id), which is derived from that address",
       remedy: "choose another address, or run `systemctl disable --now keepalived` on the host"
     )
   }
@@ -89,8 +89,8 @@ package struct VirtualIPConflicts {
     return [
       Failure(
         .preflight,
-        "nodes would lose the API at the endpoint \(address)",
-        why: "it is the virtual IP, which ends without spec.controlPlane.virtualIP",
+        "nodes would lose API access at the endpoint \(address)",
+        why: "it is the virtual IP, which is removed without spec.controlPlane.virtualIP",
         remedy: "run `kubewright up` with neither key first, and then set up the endpoint"
       )
     ]

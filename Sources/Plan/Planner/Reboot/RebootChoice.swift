@@ -168,7 +168,7 @@ struct RebootChoice {
         record == nil
           ? "`\(former.request.command)` has not finished \(left); this run replaces it"
           : hosts.isEmpty
-            ? "an interrupted run ends without \(left); the same command then begins a new one"
+            ? "an interrupted run ends without \(left); the same command then begins a new run"
             : "this continues an interrupted run, which has not finished \(left)"
       )
     }
@@ -178,7 +178,7 @@ struct RebootChoice {
     )
     lines += warning(
       expectsAPI ? hosts : [],
-      "this run needs the API, which did not answer; to repair a host, name only that one"
+      "this run needs the API, which did not answer; to repair a host, name only that host"
     )
     lines += warning(local, "this run ends with the reboot; run the same command again after it")
     lines += warning(

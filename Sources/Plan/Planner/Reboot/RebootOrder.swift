@@ -48,8 +48,8 @@ struct RebootOrder {
       return []
     }
     return [
-      "\(HostLines.names(harmed)): upgrade.between must hold first; "
-        + "to repair a harmed host, name only that one"
+      "\(HostLines.names(harmed)): upgrade.between must pass first; "
+        + "to repair a broken host, name only that host"
     ]
   }
 

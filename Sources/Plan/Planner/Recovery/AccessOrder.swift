@@ -32,8 +32,8 @@ package struct AccessOrder {
       throw Failure(
         .preflight,
         host: host.name,
-        "its member of etcd works, but would be cut off, because the host does not answer over SSH",
-        remedy: Remedy("repair its login, or turn it off; then \(.runAgain)")
+        "its etcd member works, but would be cut off, because the host does not answer over SSH",
+        remedy: Remedy("fix SSH access, or shut the host down; then \(.runAgain)")
       )
     }
     let others: [EtcdMember] = working.filter { member in

@@ -45,7 +45,10 @@ enum Recovery {
     ]
       + (losesCopies
         ? [
-          "the spec lacks etcd.snapshots.copy, so the copies end; members have it in /etc/etcd/copy-*"
+          """
+          the spec lacks etcd.snapshots.copy, so the copies will stop; members have it in \
+          /etc/etcd/copy-*
+          """
         ] : [])
   }
 
@@ -71,7 +74,10 @@ enum Recovery {
     return [
       Failure(
         .preflight,
-        "workers would lose the API, because its certificate on \(ShortList.of(lacking)) lacks \(name)",
+        """
+        workers would lose API access, because its certificate on \(ShortList.of(lacking)) lacks \
+        \(name)
+        """,
         why: "a lost CA has signed it, so it gets no new name until the recovery ends",
         remedy: "set controlPlane.endpoint to its previous value, or to a control plane's nodeIP, "
           + "and finish `kubewright state recover`; then change the endpoint"

@@ -29,9 +29,9 @@ extension Planner {
   private static func harmedNodes(_ observedState: ObservedState) -> [String] {
     observedState.workers.filter { !observedState.isNew($0) }.compactMap { host in
       observedState.baselines[host]?.harms.map {
-        "\(host) takes pods after the restore, although a run has stopped there: "
+        "\(host) is schedulable after the restore, although a run has stopped there: "
           + "\(TerminalText.escape($0.joined(separator: "; "))); "
-          + "unless that is over, drain it afterwards"
+          + "unless that is resolved, drain it afterwards"
       }
     }
   }
@@ -41,8 +41,8 @@ extension Planner {
     guard let keys = observedState.keys else { return [] }
     let (cluster, facts) = (observedState.cluster, observedState.facts)
     let found: [(name: String, fault: Failure?)] = [
-      ("key of Secrets", KeyChecks.lostSecretsKey(cluster, facts: facts, keys: keys.secrets)),
-      ("key of tokens", KeyChecks.lostTokenKey(cluster, facts: facts, keys: keys.tokens)),
+      ("encryption key", KeyChecks.lostSecretsKey(cluster, facts: facts, keys: keys.secrets)),
+      ("token signing key", KeyChecks.lostTokenKey(cluster, facts: facts, keys: keys.tokens)),
       ("CA", TrustedAuthority.fault(of: observedState.hosts, observedState.manifests)),
     ]
     return found.filter { $0.fault != nil }.map {
@@ -110,7 +110,7 @@ extension ObservedState {
         host: $0.host,
         "still has the static pods of kubeadm, which a restore cannot stop",
         remedy: "run `kubewright up` first; if that fails, move their files out of "
-          + "/etc/kubernetes/manifests, and wait until the kubelet has ended them"
+          + "/etc/kubernetes/manifests, and wait until the kubelet has stopped them"
       )
     }
   }

@@ -101,8 +101,8 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     else { return nil }
     return Failure(
       .state,
-      "the restore of \(stamp) has already brought back \(source.title)",
-      why: "another one would discard all writes since",
+      "the restore of \(stamp) has already restored \(source.title)",
+      why: "another restore would discard all writes since then",
       remedy: "only to replace the data once more, add --again"
     )
   }
@@ -112,20 +112,21 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     guard phase != .stopped else {
       return Failure(
         kind,
-        "the cluster is stopped, because a restore has not finished; its pods run on",
+        "the cluster is stopped, because a restore has not finished; its pods keep running",
         remedy: Remedy(
           """
-          to continue, fix the cause on the host or in the spec, and run \(.repeatRestore): \(source.command)
-            to bring the previous data back, run `kubewright restore --undo`
+          to continue, fix the cause on the host or in the spec, and run \(.repeatRestore): \
+          \(source.command)
+            to roll back to the previous data, run `kubewright restore --undo`
           """
         )
       )
     }
     return Failure(
       kind,
-      "the data is back, but the restore has not finished",
+      "the data is restored, but the restore has not finished",
       why: phase == .serving
-        ? "some kubelets, controllers and members of etcd have yet to start"
+        ? "some kubelets, controllers and etcd members have yet to start"
         : "hosts and objects have yet to match the spec, and to pass the checks",
       remedy: Remedy(
         """

@@ -6,7 +6,7 @@ package enum RestoreText {
     let changes: [String] = PlanOverview.existing(plan)
     let course: [String] = [
       "1. Prepare the hosts; nothing stops yet.",
-      "2. Stop the cluster, and set etcd's data aside. Pods run on, without a drain.",
+      "2. Stop the cluster, and set etcd's data aside. Pods keep running, without a drain.",
       "3. Start one member and one API server with the data below.",
       "4. Start the other services and members, and delete the nodes that are lost.",
       "5. Apply the spec's add-ons, manifests and charts.",
@@ -19,7 +19,7 @@ package enum RestoreText {
       changes + [PlanText.summary(plan)],
       ["In this order"] + course.map { "  \($0)" },
       PlanText.skipped(plan),
-      ["The data is whole, and etcd has read it"] + (plan.restored ?? []).map { "  \($0)" },
+      ["The data is intact, and etcd has read it"] + (plan.restored ?? []).map { "  \($0)" },
       PlanText.warnings(plan),
     ]
     let lines = Array(sections.filter { !$0.isEmpty }.joined(separator: [""]))

@@ -55,7 +55,7 @@ package struct RestoreValidation: Sendable {
       .preflight,
       "\(source.title) is from another cluster than \(cluster.name)",
       why: isEmpty
-        ? "it has no objects of Kubernetes"
+        ? "it has no Kubernetes objects"
         : "it names no CA that this state directory has ever had",
       remedy:
         "name a snapshot of this cluster, or use that cluster's state directory or .state file"
@@ -67,13 +67,13 @@ package struct RestoreValidation: Sendable {
     guard !missing.isEmpty else { return nil }
     return Failure(
       .state,
-      "nobody could read the Secrets in \(source.title)",
+      "cannot decrypt the Secrets in \(source.title)",
       why: "this state directory lacks their key "
         + TerminalText.escape(missing.joined(separator: ", ")),
       remedy: Remedy(
         """
-        choose other data; or copy pki/encryption/keyN.key from a backup of that time into the state \
-        directory, as keyN.retired; or move the directory away and run \(.restoreBackup)
+        choose other data; or copy pki/encryption/keyN.key from a backup of that time into the \
+        state directory, as keyN.retired; or move the directory aside and run \(.restoreBackup)
         """
       )
     )
@@ -84,7 +84,7 @@ package struct RestoreValidation: Sendable {
     return Failure(
       .preflight,
       "Kubernetes \(release) has written \(source.title), and the spec has \(wanted)",
-      why: "an older minor does not read what a newer one wrote to etcd",
+      why: "an older minor cannot read the data that a newer minor wrote to etcd",
       remedy: Remedy("\(.setRelease(release.minor)), or choose data from before the upgrade")
     )
   }
@@ -98,7 +98,7 @@ package struct RestoreValidation: Sendable {
       "release   \(release.map { "Kubernetes \($0)" } ?? "unknown, because it has no nodes")",
       "content   \(data.objects.counting("object")) in \((data.sizeKiB + 1023) / 1024) MiB",
       "Secrets   "
-        + (names.isEmpty ? "the data has none that needs a key" : "their keys are here: \(names)"),
+        + (names.isEmpty ? "the data has no encrypted Secrets" : "their keys are here: \(names)"),
     ]
     return lines.map { TerminalText.escape($0) }
   }
@@ -119,13 +119,16 @@ package struct RestoreValidation: Sendable {
     }
     if let release, cluster.kubernetes.version.minor.minor > release.minor.minor + 1 {
       warnings.append(
-        "only `up` passes the minors between the data and the spec: set kubernetes.version to "
-          + "\(release) for the restore, and upgrade afterwards"
+        "only `up` upgrades through the minors between the data and the spec: set "
+          + "kubernetes.version to \(release) for the restore, and upgrade afterwards"
       )
     }
     if let installed, installed.minor > cluster.kubernetes.version.minor {
       warnings.append(
-        "the cluster goes back from \(installed): the data must be older than the start of that upgrade"
+        """
+        the cluster is downgraded from \(installed): the data must be older than the start of that \
+        upgrade
+        """
       )
     }
     return warnings.map { TerminalText.escape($0) }

@@ -127,13 +127,13 @@ package struct Drains {
     let (regrouped, staying) = (hosts(.cgroupDriver), steps.staying)
     return [
       hosts(.runtimeMinor).isEmpty
-        ? nil : "pods that stay on their node restart when CRI-O gets another minor",
+        ? nil : "pods that stay on their node restart when CRI-O changes its minor version",
       regrouped.isEmpty
         ? nil
         : "all pods of \(regrouped) restart, because the kubelet gets the cgroup driver that fits "
           + "the host",
     ].compactMap(\.self)
-      + staying.filter { leaving.contains($0.key) }.lines("end with their node")
+      + staying.filter { leaving.contains($0.key) }.lines("are deleted with their node")
       + staying.filter { !leaving.contains($0.key) && $0.value != .unwanted }.lines("stay")
   }
 }

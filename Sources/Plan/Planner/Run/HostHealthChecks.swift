@@ -190,10 +190,16 @@ extension ObservedState {
       guard let baseline = baselines[host] else { return nil }
       guard skipped[host] == nil else {
         return
-          "\(host) has failed since a run began to change it; that change may harm the next host too"
+          """
+          \(host) has failed since a run began to change it; that change may break the next host \
+          too
+          """
       }
       return baseline.harms.map {
-        "the last run has stopped at \(host), where this must be over before the change goes on: "
+        """
+        the last run has stopped at \(host), where this must be resolved before the rollout \
+        continues: 
+        """
           + TerminalText.escape($0.joined(separator: "; "))
       }
     }

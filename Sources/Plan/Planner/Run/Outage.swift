@@ -34,7 +34,7 @@ package struct Outage: Sendable {
   package static func leavingOut(_ failure: Failure) -> Failure {
     var failure = failure
     failure.remedy =
-      "start the host; if it is lost for good, \(replacement.text)"
+      "start the host; if it is permanently lost, \(replacement.text)"
       + (failure.remedy.map { "\n  if it runs: \($0)" } ?? "")
     return failure
   }
@@ -52,7 +52,7 @@ package struct Outage: Sendable {
       "cannot \(action) without \(names)",
       why: ([reason] + causes).joined(separator: "\n"),
       remedy: Remedy(
-        "bring \(names) back; if a host is lost for good, \(ifLost ?? Self.replacement)"
+        "bring \(names) back; if a host is permanently lost, \(ifLost ?? Self.replacement)"
       )
     )
   }

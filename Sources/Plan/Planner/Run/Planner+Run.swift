@@ -47,7 +47,10 @@ extension Planner {
       plan.warnings += Recovery.warnings(observedState) + ServerChanges(observedState).warnings
       plan.endingServers = observedState.endingServers
       plan.warnings += plan.endingServers.map {
-        "kubeconfigs that name \($0) stop working: run `kubewright kubeconfig --merge` afterwards, and renew those of other people"
+        """
+        kubeconfigs that name \($0) stop working: run `kubewright kubeconfig --merge` afterwards, \
+        and renew other users' kubeconfigs
+        """
       }
     }
     plan.warnings +=
@@ -55,7 +58,9 @@ extension Planner {
     plan.warnings += OutageChecks(observedState)?.warnings(of: plan) ?? []
     if observedState.isPartial, plan.next != .done, intent == .up {
       plan.warnings.append(
-        "a part of the cluster does not answer, so this plan may be incomplete; another one follows"
+        """
+        a part of the cluster does not answer, so this plan may be incomplete; another plan follows
+        """
       )
     }
     countMovingPods(of: &plan, observedState)

@@ -199,7 +199,7 @@ package struct Removal {
         why: "no other host has etcd's data and snapshots",
         remedy:
           "first give another host the role etcd, and run `kubewright up`; to remove the whole "
-          + "cluster, take lost hosts out of the spec, and run `kubewright reset` without --host"
+          + "cluster, remove lost hosts from the spec, and run `kubewright reset` without --host"
       )
     return [failure]
   }
@@ -237,8 +237,8 @@ package struct Removal {
     }
     let endpoint: String? = observedState.cluster.controlPlane.endpoint?.host
     return hosts.filter { $0.host.nodeIP.description == endpoint }.map {
-      "controlPlane.endpoint leads only to \($0.host.name), so workers lose the API, and services "
-        + "lose their pods: first change the endpoint, and run `kubewright up`"
+      "controlPlane.endpoint leads only to \($0.host.name), so workers lose API access, and "
+        + "services lose their pods: first change the endpoint, and run `kubewright up`"
     }
   }
 
@@ -255,7 +255,7 @@ package struct Removal {
       lines.append("the machine at \(address) has taken its name, and stays in the cluster")
     }
     if let own = observedState.authority, let trusted = departure.facts.clusterCA, trusted != own {
-      lines.append("warning: it has the CA of another cluster than \(observedState.stateFolder)")
+      lines.append("warning: it has the CA of a cluster other than \(observedState.stateFolder)")
     }
     return lines
   }

@@ -124,7 +124,7 @@ package enum Renewal {
     if let etcd = observedState.etcd {
       // The end of a run records that etcd has data.
       if etcd.record.phase != .running { return "etcd has not started since a setup or a restore" }
-      if !etcd.changes.isEmpty { return "a change of etcd is due" }
+      if !etcd.changes.isEmpty { return "a change of etcd is pending" }
     }
     return nil
   }

@@ -94,7 +94,7 @@ package struct Step: Sendable, Equatable {
     case proxySynced = "kube-proxy has synced"
     case servicesWork = "services work without kube-proxy"
     case credentialsAccepted = "EKS accepts the credentials"
-    case noWorse = "it is no worse than before"
+    case noWorse = "it passes its health check"
     case podsReady = "the pods are ready again"
     case podsMoved = "the moved pods are ready"
     case rolledOut = "all workloads are rolled out"
@@ -144,7 +144,7 @@ extension Step: Encodable {
     case .sendBinaries: ("sendBinaries", "send the binaries")
     case .download: ("download", "begin to download the binaries")
     case .downloadAhead: ("downloadAhead", "begin to download the binaries of the next upgrade")
-    case .saveEtcd: ("saveEtcd", "save a snapshot of etcd")
+    case .saveEtcd: ("saveEtcd", "save an etcd snapshot")
     case .etcd(let step): ("etcd", step.action == .record ? nil : step.summary)
     case .leaveEtcd: ("leaveEtcd", "remove the member from etcd")
     case .cordon: ("cordon", "cordon")

@@ -31,7 +31,7 @@ package enum CacheTransfer {
         else { return nil }
         self = .unpacked(key: key, digest: digest, size: size, start: start)
       case ("failed", "unpack", _): self = .failed("it cannot unpack an archive")
-      case ("failed", "digest", _): self = .failed("a download has another digest")
+      case ("failed", "digest", _): self = .failed("a download has the wrong digest")
       case ("failed", "tar", _), ("failed", "gzip", _):
         self = .failed("it has no \(words[1]) to unpack archives")
       case ("failed", "wget", 127): self = .failed("it has neither curl nor wget")

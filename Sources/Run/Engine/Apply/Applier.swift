@@ -245,7 +245,9 @@ package struct Applier: Sendable {
     where noted.hasOpenRollouts && step.changes.contains(where: \.followsRollouts):
       await events(
         .note(
-          "warning: \(ShortList.of(step.changes.map(\.name))) must wait until their successors run"
+          """
+          warning: \(ShortList.of(step.changes.map(\.name))) must wait until their replacements run
+          """
         )
       )
     case .objects(let step):

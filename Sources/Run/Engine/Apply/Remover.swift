@@ -40,7 +40,7 @@ struct Remover: Sendable {
     } catch {
       let why = (error as? Failure)?.cause ?? "\(error)"
       let rights: String =
-        machine == nil ? ", and `kubewright up` without this host to end its rights" : ""
+        machine == nil ? ", and `kubewright up` without this host to revoke its permissions" : ""
       await events(
         .note("\(host): cannot delete its node: \(why); run `kubectl delete node \(node)`\(rights)")
       )

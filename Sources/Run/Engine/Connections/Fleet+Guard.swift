@@ -57,7 +57,7 @@ extension ScriptResult {
       host: host,
       "is not the machine that this spec and this state directory expect",
       why: standardError,
-      remedy: "check its address in the spec; `kubewright plan` says more"
+      remedy: "check its address in the spec; `kubewright plan` shows details"
     )
   }
 }

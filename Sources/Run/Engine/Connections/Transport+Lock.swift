@@ -29,8 +29,8 @@ extension Transport {
           host: host,
           "another run is changing this host",
           why: result.standardError,
-          remedy: "wait until it ends, or end that process on the host; then run the command again "
-            + "(this run waited \(lockLimit.components.seconds) s; "
+          remedy: "wait until that run finishes, or stop that process on the host; then run the "
+            + "command again (this run waited \(lockLimit.components.seconds) s; "
             + "\(MinimumTimeout.option(beyond: lockLimit)) waits longer)"
         )
       }

@@ -169,7 +169,7 @@ struct BinaryDelivery: Sendable {
     let failed = wanted.without(done).keys.sorted()
     if wanted.count > failed.count {
       let hosts = wanted.keys.sorted().filter { !failed.contains($0) }
-      await events(.note("  \(ShortList.of(hosts)): downloaded the programs"))
+      await events(.note("  \(ShortList.of(hosts)): downloaded the binaries"))
     }
     if let first = failed.first {
       let reason = reasons[first].map { " (\(first): \($0))" } ?? ""

@@ -123,7 +123,7 @@ actor PackedUpload {
       why: result.standardError,
       remedy: result.exitCode == CacheTransfer.otherDigest
         ? "the local file \(binary.source) may be damaged: fetch it again (kubewright artifacts fetch)"
-        : "see that the host has free space in /var/lib, then run the command again"
+        : "make sure that the host has free space in /var/lib, then run the command again"
     )
   }
 }

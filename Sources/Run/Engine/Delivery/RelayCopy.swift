@@ -60,7 +60,7 @@ struct RelayCopy: Sendable {
           guard let relay = Relay(line: line, address: source.nodeIP, ports: ports) else { return }
           start.yield(.listens(relay))
         }
-        start.yield(.failed(result?.standardError ?? "the connection has ended"))
+        start.yield(.failed(result?.standardError ?? "the connection was closed"))
       }
       group.addTask {
         try await Task.sleep(for: .seconds(120))

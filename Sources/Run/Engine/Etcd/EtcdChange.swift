@@ -34,7 +34,7 @@ package struct EtcdChange: Sendable {
     case .remove(let id):
       try await remove(id, step)
     case .retire(let id):
-      try await gate.until("the other members of etcd have quorum", host: nil) {
+      try await gate.until("the other etcd members have quorum", host: nil) {
         try await remove(id, step)
         return nil
       }
@@ -60,7 +60,7 @@ package struct EtcdChange: Sendable {
     case .awaitLeader:
       try await gate.until("etcd on \(name) has a leader", host: name) {
         let status = try await gate.clients.withEtcd(of: name) { try await $0.status() }
-        return status.hasLeader ? nil : "it has none"
+        return status.hasLeader ? nil : "it has no leader"
       }
     case .free(.disarm):
       let fault = try await unlessDown { try await room(on: name)?.fault(on: name) }.flatMap(\.self)

@@ -44,7 +44,8 @@ extension EvidenceReader {
     let server: String? = evidence.hosts.first { $0.server.value != nil }?.name
     guard evidence.isCalm, let server else {
       let why: String =
-        evidence.isCalm ? "the control plane is not Kubewright's" : "other faults come first"
+        evidence.isCalm
+        ? "the control plane is not managed by Kubewright" : "other faults must be fixed first"
       return evidence.unchecked.append("admission and pod traffic, because \(why)")
     }
     let known: Evidence = evidence

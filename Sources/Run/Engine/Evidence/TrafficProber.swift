@@ -42,7 +42,8 @@ struct TrafficProber: Sendable {
     )
     guard !ready.isEmpty else { return Result() }
     guard cluster.manages(.podNetwork) else {
-      return Result(unchecked: ["pod traffic, because the pod network is not Kubewright's own"])
+      return Result(unchecked: ["pod traffic, because the pod network is not managed by Kubewright"]
+      )
     }
     let policies: [JSONValue] = try await api.skim("/apis/networking.k8s.io/v1/networkpolicies") {
       $0
@@ -89,9 +90,12 @@ struct TrafficProber: Sendable {
     for name in names { result.trials += Self.trials(from: name, attempts[name] ?? [], answers) }
     let tried: Set<String> = Set(result.trials.map(\.source))
     let gaps: [(what: String, hosts: [String])] = [
-      ("a switch, or a host that cannot try it", ready.map(\.name).filter { !tried.contains($0) }),
       (
-        "no pod there is free of policies",
+        "a switch, or a host that cannot run the probe",
+        ready.map(\.name).filter { !tried.contains($0) }
+      ),
+      (
+        "no pod there is exempt from network policies",
         sources.filter { $0.sample?.sandboxes.isEmpty == false && pods[$0.name]?.isEmpty == true }
           .map(\.name)
       ),

@@ -32,7 +32,7 @@ package enum RejectedSetting: Sendable, Equatable {
 
   var why: String {
     switch self {
-    case .unknown(_, let successor?): TerminalText.escape("its likely successor is \(successor)")
+    case .unknown(_, let successor?): TerminalText.escape("its likely replacement is \(successor)")
     case .unknown: "it has no other setting with a similar name"
     case .other(let words): TerminalText.escape(words)
     }

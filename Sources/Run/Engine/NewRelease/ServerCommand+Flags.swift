@@ -98,7 +98,7 @@ extension ServerCommand {
     guard let answer else {
       throw Failure(
         .preflight,
-        "\(program.rawValue) did not end after it had read its settings",
+        "\(program.rawValue) did not exit after it had read its settings",
         remedy: "run the same command again; if that does not help, install a newer Kubewright"
       )
     }

@@ -59,7 +59,7 @@ struct NodeDrain: Sendable {
         throw Failure(
           .deadline,
           host: pod.node,
-          "its pods cannot move as the plan said, so it stays as it is",
+          "its pods cannot move as planned, so the host was not changed",
           why: why,
           remedy: Remedy("see `kubewright status`, then \(.runAgain) for a new plan")
         )
@@ -115,7 +115,8 @@ struct NodeDrain: Sendable {
       followsOption: false,
       leastPause: .seconds(1)
     )
-    let stall: WorkloadWait.Stall? = try await loop.stall(until: "the pods of \(node) have left") {
+    let stall: WorkloadWait.Stall? = try await loop.stall(until: "the pods of \(node) are evicted")
+    {
       var (ending, kept): ([Lag], [Lag]) = ([], [])
       try await clients.withAnyAPI { api in
         let pods: [NodePod] = try await api.pods(on: node)
@@ -148,12 +149,14 @@ struct NodeDrain: Sendable {
     stall.failure = Failure(
       .deadline,
       host: node,
-      "its pods did not leave within \(timeout.components.seconds) s, so it stays as it is",
+      """
+      its pods were not evicted within \(timeout.components.seconds) s, so the host was not changed
+      """,
       why: stall.failure.why,
       remedy: isSlow
         ? "set upgrade.drainTimeout to more seconds, then run the same command again"
-        : "start more pods or change their budget, then run the same command again; to move no "
-          + "pods, set upgrade.pods to stay"
+        : "start more pods or change their disruption budget, then run the same command again; to "
+          + "move no pods, set upgrade.pods to stay"
     )
     throw stall.offeringOptions
   }

@@ -35,7 +35,10 @@ struct PodMoves: Sendable, Equatable {
     }
     if !cordoned.isEmpty {
       warnings.append(
-        "these nodes were cordoned before, and stay so; pods that fit nowhere else wait for `kubectl uncordon`: "
+        """
+        these nodes were cordoned before, and stay cordoned; pods that fit nowhere else wait for \
+        `kubectl uncordon`: 
+        """
           + ShortList.of(cordoned.sorted())
       )
     }
@@ -53,16 +56,16 @@ struct PodMoves: Sendable, Equatable {
       alone.filter { !ending.contains($0.node) }.map(\.title)
     )
     warn(
-      "have no controller, so they end with their node",
+      "have no controller, so they are deleted with their node",
       alone.filter { ending.contains($0.node) }.map(\.title)
     )
     warn(
-      "belong to Jobs, which fail for good if their backoffLimit is used up",
+      "belong to Jobs, which fail permanently if their backoffLimit is used up",
       moving.filter { $0.controller?.kind == "Job" }.map(\.title)
     )
     warn("lose the data in their emptyDir volumes", moving.filter(\.hasLocalData).map(\.title))
     warn(
-      "may not leave their node now, and the drain waits for them unless --tolerate names their workload",
+      "cannot be evicted now, and the drain waits for them unless --tolerate names their workload",
       moving.compactMap { pod in blocked[pod.title].map { "\(pod.title) (\($0))" } }
     )
     guard var free = room else { return }
@@ -78,7 +81,10 @@ struct PodMoves: Sendable, Equatable {
     }
     if !tight.isEmpty {
       warnings.append(
-        "the other nodes have too little room for the pods of \(ShortList.of(tight)): some will wait"
+        """
+        the other nodes have too little capacity for the pods of \(ShortList.of(tight)): some will \
+        stay Pending
+        """
           + (ending.isSuperset(of: tight) ? "" : " until their node is back")
       )
     }

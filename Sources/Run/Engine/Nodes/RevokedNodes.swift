@@ -37,7 +37,7 @@ package struct RevokedNodes: Sendable {
         try await api.revokeRights(of: name)
       }
       // The taint evicts the pods, and Services get some seconds to stop using the pods.
-      let poll: Poll = Poll(until: "the pods have left", timeout: .seconds(10), events)
+      let poll: Poll = Poll(until: "the pods are evicted", timeout: .seconds(10), events)
       while let pod = try await pods(api).first(where: \.moves), try await poll.again(pod.title) {}
       try await deletePods(api)
       // Kubernetes then detaches volumes, even if the kubelet reports that they are in use.

@@ -102,7 +102,10 @@ struct Consequences {
     }
     guard !pods.isEmpty else { return [] }
     return [
-      "these static pods end, because their kubelets no longer read the directory of their manifests: "
+      """
+      these static pods will stop, because their kubelets no longer read the directory of their \
+      manifests: 
+      """
         + ShortList.of(pods.sorted())
     ]
   }

@@ -97,11 +97,14 @@ extension KnownHost {
   /// The failure for a host that is not in the spec, and still has a node or an API server.
   func remains(_ why: String, remedy: Remedy? = nil) -> Failure {
     let usual: Remedy =
-      "repair its login and run `kubewright up`, or \(.resetHost(name)) with a spec that has it; if the machine is gone, run `kubectl delete node \(name)`"
+      """
+      fix SSH access and run `kubewright up`, or \(.resetHost(name)) with a spec that has it; if \
+      the machine is gone, run `kubectl delete node \(name)`
+      """
     return Failure(
       .state,
       host: name,
-      "has left the spec, but stays in the cluster",
+      "was removed from the spec, but stays in the cluster",
       why: why,
       remedy: remedy ?? usual
     )

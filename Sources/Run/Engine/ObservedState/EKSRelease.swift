@@ -52,7 +52,7 @@ extension ClusterSpec {
 
   private func withKnownSettings() throws -> ClusterSpec {
     let faults = unknownSettings.map {
-      Failure(.invalidInput, $0, remedy: "correct the setting, or take it out")
+      Failure(.invalidInput, $0, remedy: "correct the setting, or remove it")
     }
     guard faults.isEmpty else { throw Failures(faults) }
     return self

@@ -64,7 +64,7 @@ struct EndpointCheck: Sendable {
     guard let port = ports.first, !ports.contains(apiPort) else { return }
     throw Failure(
       .preflight,
-      "the API servers would leave port \(port), where \(endpoint) finds them",
+      "the API servers would stop listening on port \(port), where \(endpoint) expects them",
       why: "the spec has them listen on port \(apiPort)",
       remedy: "set controlPlane.apiPort to \(port)"
     )

@@ -48,7 +48,7 @@ extension UserFiles {
       .invalidInput,
       "\(file.key) names \(file.path), which has keys of a cluster",
       why: "these keys must not leave the state directory",
-      remedy: "for a kubeconfig with fewer rights, run `kubewright kubeconfig --user NAME`"
+      remedy: "for a kubeconfig with fewer permissions, run `kubewright kubeconfig --user NAME`"
     )
   }
 }

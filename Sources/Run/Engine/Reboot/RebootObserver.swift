@@ -64,7 +64,7 @@ package struct RebootObserver: Sendable {
     throw Failure(
       .preflight,
       "these pods would stay down after the reboot: \(ShortList.of(pods.map(\.title)))",
-      why: "only their node fits them, and it is cordoned",
+      why: "they can run only on their current node, and it is cordoned",
       remedy: "run `kubectl uncordon \(names)` first; to leave them down until then, add "
         + pods.map { Lag(name: $0.workload, text: "") }.options
     )

@@ -80,7 +80,7 @@ struct Rebooter: Sendable {
         // The shutdown may also close the connection. If the host stays up, the reboot is requested
         // again.
       }
-      return "it shuts down"
+      return "it is shutting down"
     }
     await events(.note("\(host): has booted"))
   }
@@ -97,7 +97,7 @@ struct Rebooter: Sendable {
     let host = member.spec.name
     let poll = Poll(until: "\(host) is back", timeout: bootLimit, events)
     while true {
-      var (boot, reason): (String?, String?) = (nil, "it shuts down")
+      var (boot, reason): (String?, String?) = (nil, "it is shutting down")
       do { boot = try await member.access.bootID() } catch let failure as Failure {
         reason = failure.cause
       }

@@ -25,9 +25,11 @@ package enum EndpointPods {
     let options: String = WorkloadRestart.list(pods.map { "--tolerate \($0)" }, by: " ")
     throw Failure(
       .state,
-      "these static pods may lose the API: \(WorkloadRestart.list(pods, by: ", "))",
+      "these static pods may lose API access: \(WorkloadRestart.list(pods, by: ", "))",
       why:
-        "nothing renews their kubeconfigs; if they hold \(endpoint), all workers lose the API too",
+        """
+        nothing renews their kubeconfigs; if they hold \(endpoint), all workers lose API access too
+        """,
       remedy: "remove spec.controlPlane.endpoint, run `kubewright up`, and run the same command "
         + "again; then give the pods new kubeconfigs, and put the endpoint back\n  "
         + "if the endpoint does not depend on them, add \(options)"

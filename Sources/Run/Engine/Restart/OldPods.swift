@@ -68,7 +68,7 @@ struct OldPods {
     guard endangered.isEmpty else {
       throw Failure(
         .step,
-        "these pods do not \(purpose.rawValue) yet, and would lose the API with the next step: "
+        "these pods do not \(purpose.rawValue) yet, and would lose API access with the next step: "
           + WorkloadRestart.list(endangered, by: ", "),
         why:
           "their workloads cannot restart while a pod has no working node, or needs a cordoned one",
@@ -82,7 +82,10 @@ struct OldPods {
     guard !replaced.isEmpty else { return }
     throw Failure(
       .step,
-      "\(replaced.count) pods do not \(purpose.rawValue) yet, and would lose the API with the next step",
+      """
+      \(replaced.count) pods do not \(purpose.rawValue) yet, and would lose API access with the \
+      next step
+      """,
       why: WorkloadRestart.list(replaced, by: "\n"),
       remedy: "restart them one at a time, through their operator or with `kubectl delete pod`; "
         + "then run the same command again: it continues, and restarts nothing twice\n  "

@@ -224,7 +224,7 @@ package struct WorkloadRestart: Sendable {
       followsOption: false,
       leastPause: .seconds(2)
     )
-    let remedy: Remedy = "start more pods or change their budget, then \(.runAgain)"
+    let remedy: Remedy = "start more pods or change their disruption budget, then \(.runAgain)"
     for workload in round where workload.losesPods {
       try await loop.until(
         "the disruption budget of \(workload.title) allows its restart",

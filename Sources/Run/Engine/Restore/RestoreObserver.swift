@@ -25,7 +25,7 @@ package struct RestoreObserver: Sendable {
       _ = try await observer.namedObjects()
     } catch  where Failures(in: error).areDownloads {
       await stateReader.events(
-        .note("warning: the data can come back, but charts and manifests must wait: \(error)")
+        .note("warning: the data can be restored, but charts and manifests must wait: \(error)")
       )
     }
   }

@@ -43,7 +43,7 @@ package struct RestoreValidator: Sendable {
     if case .backup(_, let digest) = record.source, let upload {
       guard let path = EtcdRestore.uploads(for: record.id).first(where: { "\($0)\n" == answer })
       else {
-        throw failure(on: record.seed, why: "the host has named no place for it")
+        throw failure(on: record.seed, why: "the host reported no directory for the data")
       }
       try await seed.transport.upload(file: upload.file, to: path, digest: digest, mode: 0o600) {
         _ in
@@ -51,7 +51,7 @@ package struct RestoreValidator: Sendable {
       snapshot = [path]
     }
     guard let report = DataReport(try await run(.prove, snapshot, on: seed)) else {
-      throw failure(on: record.seed, why: "the answer of etcd is not complete")
+      throw failure(on: record.seed, why: "the response from etcd is incomplete")
     }
     _ = try await fleet.all(of: observedState.names(with: .etcd).filter { $0 != record.seed }) {
       try await run(.room, ["\(report.sizeKiB)"], on: $0)
@@ -73,7 +73,9 @@ package struct RestoreValidator: Sendable {
     }
     for (host, failure) in (try? await work.value)?.failures() ?? [:] {
       await restorer.stateReader.events(
-        .note("warning: \(host) keeps the files of the proof: \(failure.why ?? failure.what)")
+        .note(
+          "warning: \(host) keeps the temporary validation files: \(failure.why ?? failure.what)"
+        )
       )
     }
   }
@@ -89,7 +91,7 @@ package struct RestoreValidator: Sendable {
       throw Failure(
         .preflight,
         host: member.spec.name,
-        arguments.isEmpty ? "this host has no data of etcd" : "\(record.source.title) is not there",
+        arguments.isEmpty ? "this host has no etcd data" : "\(record.source.title) is not there",
         remedy: arguments.isEmpty
           ? Remedy("\(.nameSurvivor)")
           : Remedy(

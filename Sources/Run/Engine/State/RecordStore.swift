@@ -80,7 +80,7 @@ final class RecordFiles: RecordStore {
 /// Reads and writes the JSON files of a state directory.
 enum JSONRecord {
   static let remedy =
-    "put back a copy of it; or move the state directory away, and run `kubewright state pull` or "
+    "put back a copy of it; or move the state directory aside, and run `kubewright state pull` or "
     + "`kubewright restore BACKUP --keys-only`"
 
   /// nil if there is no such file.

@@ -87,8 +87,8 @@ extension StateRecord {
       "was revoked, and must not get new keys",
       why: "the spec has the host with the same name and login as before `kubewright revoke`",
       remedy:
-        "use the newest spec; to use the machine again, install its system anew, and give the "
-        + "host another name or set its new ssh.hostKey"
+        "use the newest spec; to use the machine again, reinstall its operating system, and give "
+        + "the host another name or set its new ssh.hostKey"
     )
   }
 }

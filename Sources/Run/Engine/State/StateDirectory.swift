@@ -164,7 +164,7 @@ package struct StateDirectory: Sendable {
         .locked,
         "another run is changing this cluster",
         why: "it holds the lock \(path)/lock",
-        remedy: "wait until it ends, then run the same command again"
+        remedy: "wait until that run finishes, then run the same command again"
       )
     }
     // The lock may be new, and earlier versions have left files to root. Other directories are the

@@ -189,7 +189,7 @@ extension StateRecord {
   init(_ bytes: Data, of file: String) throws {
     let format = try JSONRecord.decode(Header.self, from: bytes, of: file).format
     guard format <= Self.format else {
-      throw Self.newer("\(file) has format \(format), and this program has \(Self.format)")
+      throw Self.newer("\(file) has format \(format), and this binary has \(Self.format)")
     }
     self = try JSONRecord.decode(Self.self, from: bytes, of: file)
     let known = JSONValue.parse(try JSONRecord.encode(self))

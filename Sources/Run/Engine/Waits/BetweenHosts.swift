@@ -87,7 +87,7 @@ struct BetweenHosts: Sendable {
         }
         group.addTask {
           try await Task.sleep(for: max(rest, .seconds(10)))
-          return "it has not ended"
+          return "it has not finished"
         }
         return (try await group.next() ?? nil).map { [Lag(name: "", text: $0)] } ?? []
       }

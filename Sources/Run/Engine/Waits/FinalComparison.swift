@@ -48,7 +48,9 @@ package struct FinalComparison: Sendable {
     // Waiting longer does not help a pod that no node fits.
     for (limit, needsNodes) in [(timeout, false), (min(timeout, .seconds(20)), true)] {
       let loop = WorkloadWait(timeout: limit, events: stateReader.events)
-      let stall: WorkloadWait.Stall? = try await loop.stall(until: "what was ready is ready") {
+      let stall: WorkloadWait.Stall? = try await loop.stall(
+        until: "previously ready workloads are ready"
+      ) {
         last = try await before.compare(clients, nodesLeave: !needsNodes, tolerated: ignored)
         return WorkloadWait.Look(lags: last?.lags ?? [])
       }
@@ -154,13 +156,13 @@ package struct FinalComparison: Sendable {
     }
     let voting: [String] = members.filter { !$0.isLearner }.flatMap(\.peerURLs)
     found += wanted.filter { !voting.contains(Etcd.peerURL(of: $0)) }.map {
-      failure($0.name, "is no voting member of etcd")
+      failure($0.name, "is not a voting etcd member")
     }
     return found
       + members.filter { member in
         !wanted.contains { member.peerURLs.contains(Etcd.peerURL(of: $0)) }
       }
-      .map { failure(TerminalText.escape($0.name), "is a member of etcd, but not in the spec") }
+      .map { failure(TerminalText.escape($0.name), "is an etcd member, but not in the spec") }
   }
 
   /// Nodes that no spec has had may stay, but an API server has the cluster's keys.

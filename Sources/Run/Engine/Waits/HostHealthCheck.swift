@@ -62,7 +62,10 @@ struct HostHealthCheck {
       let why: String = failure.why ?? failure.what
       await gate.events(
         .note(
-          "warning: \(host): cannot read its pods, so a harm to them does not stop this run: \(why)"
+          """
+          warning: \(host): cannot read its pods, so a regression in them does not stop this run: \
+          \(why)
+          """
         )
       )
       return Baseline(change)
@@ -82,7 +85,7 @@ struct HostHealthCheck {
     }
     guard !open.isEmpty else { return }
     let what: String =
-      "\(ShortList.of(open.keys.sorted())) \(open.count == 1 ? "is" : "are") no worse than before"
+      "\(ShortList.of(open.keys.sorted())) \(open.count == 1 ? "is" : "are") free of regressions"
     var regressions: [String: [Lag]] = [:]
     let stall: WorkloadWait.Stall? = try await gate.workloads.stall(until: what) {
       regressions = try await compare(&open)
@@ -173,17 +176,20 @@ struct HostHealthCheck {
       case .reboot: "undo the update on the host, or boot its previous kernel"
       case .upgrade:
         "set the previous release in the spec, and run `kubewright plan`, which names the snapshot to restore"
-      case .spec: "take back any edit of the spec, and run `kubewright up`"
+      case .spec: "revert any change to the spec, and run `kubewright up`"
       }
     var failure: Failure = Failure(
       .deadline,
-      "\(hosts) \(regressions.count == 1 ? "is" : "are") worse than before, so no other host follows",
+      """
+      \(hosts) \(regressions.count == 1 ? "is" : "are") less healthy than before, so the rollout \
+      has stopped
+      """,
       why: gate.clients.cluster.redacting(lags.prefix(10).map(\.text).joined(separator: "\n"))
     )
     failure.recommend(
       """
       repair it, then \(.runAgain) (\(MinimumTimeout.option(beyond: gate.timeout)) waits longer)
-        to go back, \(back)
+        to roll back, \(back)
         to accept this on all hosts, add \(lags.options)
       """
     )

@@ -25,7 +25,7 @@ struct ServerHealth {
     )
     for host in hosts {
       while try await !serves(host) {
-        if try await poll.again("\(host) still serves the previous one") { continue }
+        if try await poll.again("\(host) still serves the previous certificate") { continue }
         await gate.events(.note("the API server on \(host) restarts for its new certificate"))
         _ = try await health.fleet.all(of: [host]) {
           try await $0.output(

@@ -30,10 +30,10 @@ struct ServiceHealth {
     } catch var failure as Failure where failure.kind == .deadline {
       failure.recommend(
         """
-        to bring kube-proxy back, set network.proxy.mode to its former value and run `kubewright \
+        to bring kube-proxy back, set network.proxy.mode to its previous value and run `kubewright \
         up`; or let the pod network replace it (Cilium: `kubeProxyReplacement: true` and \
         `rollOutCiliumPods: true`), and \(.runAgain); if your services do work there, \
-        `kubewright up --no-verify` takes kube-proxy from all nodes without this check
+        `kubewright up --no-verify` removes kube-proxy from all nodes without this check
         """
       )
       throw failure

@@ -97,7 +97,7 @@ extension WorkloadWait.Stall {
   var offeringOptions: Failure {
     let named: [Lag] = lags.filter { !$0.name.isEmpty }
     return named.isEmpty
-      ? failure : failure.adding(remedy: "to go on all the same, add \(named.options)")
+      ? failure : failure.adding(remedy: "to continue anyway, add \(named.options)")
   }
 }
 

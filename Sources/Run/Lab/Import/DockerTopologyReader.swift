@@ -125,7 +125,7 @@ struct DockerTopologyReader {
     if entry.node.text == "macvlan" {
       document.error(
         at: entry,
-        "macvlan is not supported: it would connect the lab to this computer's network",
+        "macvlan is not supported: it would connect the lab to this machine's network",
         allowed: ["veth", "bridge"]
       )
       return nil

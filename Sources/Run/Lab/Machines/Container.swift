@@ -29,7 +29,7 @@ struct Container: MachineKind {
     let architecture = machine.userland.architecture
     if architecture.runsHere { return missing }
     return missing + [
-      MissingPrerequisite(what: "this computer's kernel does not run \(architecture.rawValue)")
+      MissingPrerequisite(what: "this machine's kernel does not run \(architecture.rawValue)")
     ]
   }
 

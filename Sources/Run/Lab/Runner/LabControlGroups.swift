@@ -31,7 +31,7 @@ struct LabControlGroups: Sendable {
         throw Failure(
           .deadline,
           host: name,
-          "some processes of the host do not end",
+          "some processes of the host do not exit",
           why: outcome.error,
           remedy: "find them in cgroup.procs of these groups; they may be waiting for a disk"
         )

@@ -18,7 +18,7 @@ struct LabNetworkChecks: Sendable {
       else { continue }
       throw Failure(
         .preflight,
-        "this computer already uses the management network \(lab.topology.management)",
+        "this machine already uses the management network \(lab.topology.management)",
         why: "the interface \(words[1]) has \(address)",
         remedy: "stop the lab that uses it, or set another management network in the topology"
       )

@@ -35,7 +35,7 @@ package struct LabSetup: Sendable {
     guard beyond.isEmpty else {
       throw Failure(
         .preflight,
-        "this computer cannot run the lab",
+        "this machine cannot run the lab",
         why: beyond.map(\.description).joined(separator: "\n")
       )
     }

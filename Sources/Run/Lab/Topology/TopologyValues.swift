@@ -111,7 +111,7 @@ extension TopologyDocument {
       if written.contains(name) {
         error(at: key, "'\(name)' cannot be set here, because the lab writes it")
       } else if fields.contains(where: { $0.key == name }) {
-        error(at: key, "the key '\(name)' is there twice")
+        error(at: key, "the key '\(name)' appears twice")
       } else if let text = YAMLWriter.text(
         of: YAMLNode(content: .mapping([YAMLEntry(name, value.node)]))
       ) {

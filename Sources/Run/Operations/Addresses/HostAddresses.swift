@@ -89,7 +89,9 @@ struct HostAddresses: Sendable {
         continue
       }
       chosen[host.name] = ChosenAddress(PerFamily(login), from: nil)
-      await events(.note("warning: assuming the nodeIP \(login) for \(host.name); `up` asks it"))
+      await events(
+        .note("warning: assuming the nodeIP \(login) for \(host.name); `up` queries the host")
+      )
     }
     let result = try spec.completed(with: chosen.mapValues(\.nodeIP))
     return Self(spec: result.spec, chosen: chosen, warnings: moves + result.warnings)
@@ -178,7 +180,7 @@ extension Fleet.Member {
     let output = try await run(
       HostNetworks.script,
       or: "cannot list its addresses and routes",
-      remedy: "install the program ip on the host (package iproute2 or iproute)"
+      remedy: "install the ip command on the host (package iproute2 or iproute)"
     )
     return try HostNetworks(output)
   }

@@ -56,7 +56,7 @@ enum NodeAddresses {
       Failure(
         .preflight,
         host: host.name,
-        "has no address that only this host has and that the others can reach",
+        "has no unique address that the other hosts can reach",
         why: host.addresses.map(\.address.description).joined(separator: ", "),
         remedy: "name each machine once, and connect the machines to a common network"
       )

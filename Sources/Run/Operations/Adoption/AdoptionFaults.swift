@@ -37,10 +37,13 @@ struct AdoptionFaults {
     return [
       Failure.obstacle(
         cluster.first,
-        "its API server encrypts what Kubewright's could not read: \(TerminalText.words(cluster.encryption.faults))",
-        "keep the flag and all keys; put a key of 32 bytes with a name of its own first for secrets, "
-          + "and `identity` first for other resources; write all of them again, and only then remove "
-          + "the previous entries"
+        """
+        its API server encrypts data that Kubewright's API server could not read: \
+        \(TerminalText.words(cluster.encryption.faults))
+        """,
+        "keep the flag and all keys; put a key of 32 bytes with a unique name first for secrets, "
+          + "and `identity` first for other resources; write all of them again, and only then "
+          + "remove the previous entries"
       )
     ]
   }
@@ -62,7 +65,7 @@ struct AdoptionFaults {
         Failure.obstacle(
           cluster.first,
           "PodSecurityPolicy is on, and Kubewright's own policies would allow more than yours",
-          "turn the plugin off first, or upgrade to Kubernetes 1.25 with kubeadm, which ends it"
+          "turn the plugin off first, or upgrade to Kubernetes 1.25 with kubeadm, which removes it"
         )
       )
     }
@@ -71,7 +74,7 @@ struct AdoptionFaults {
         Failure.obstacle(
           nil,
           "etcd runs outside of these hosts",
-          "name the hosts of etcd too"
+          "name the etcd hosts too"
         )
       )
     }

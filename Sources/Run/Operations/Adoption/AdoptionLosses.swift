@@ -35,7 +35,7 @@ struct AdoptionLosses {
     {
       losses.append(
         "every node can read and change all data in etcd, because one CA signs all certificates; "
-          + "`kubewright certs rotate-ca etcd` gives etcd a CA of its own"
+          + "`kubewright certs rotate-ca etcd` gives etcd its own CA"
       )
     }
     if cluster.apiServer["insecure-port"] != "0",
@@ -75,7 +75,10 @@ struct AdoptionLosses {
     let narrowed: [String] = zip(pools, spec.network.podCIDRs.all).filter {
       $0.prefix < $1.prefix && $0.base == $1.base
     }.map {
-      "network.podCIDR has only the part \($1) of the pool \($0); pods outside it would count as strangers"
+      """
+      network.podCIDR has only the part \($1) of the pool \($0); pods outside it would be treated \
+      as external clients
+      """
     }
     guard
       cluster.hosts.contains(where: { $0.hasLocalProxy && $0.flags(of: "kube-apiserver") == nil })
@@ -102,9 +105,9 @@ struct AdoptionLosses {
       }
     }
     return hostsOfPods.sorted { $0.key < $1.key }.map { text, names in
-      "nothing renews kubeadm's credentials, which the static pod \(text); give it an account of its "
-        + "own on \(names.joined(separator: ", ")) before they expire, as docs/load-balancers.md "
-        + "does for kube-vip"
+      "nothing renews kubeadm's credentials, which the static pod \(text); give it its own "
+        + "service account on \(names.joined(separator: ", ")) before they expire, as "
+        + "docs/load-balancers.md does for kube-vip"
     }
   }
 

@@ -32,7 +32,7 @@ struct ControlPlaneFaults {
       faults.append(
         Failure.obstacle(
           host,
-          "its etcd accepts peers of another CA than that of the API servers' --etcd-cafile",
+          "its etcd accepts peers from a CA other than that of the API servers' --etcd-cafile",
           "let one CA sign the certificates of all members, for clients and peers"
         )
       )
@@ -50,7 +50,7 @@ struct ControlPlaneFaults {
     guard present != url else { return nil }
     return Failure.obstacle(
       host,
-      "its etcd announces \(TerminalText.words([present])) to its peers, not \(url)",
+      "its etcd advertises \(TerminalText.words([present])) to its peers, not \(url)",
       "change it with `etcdctl member update ID --peer-urls=\(url)`, and in etcd.service"
     )
   }

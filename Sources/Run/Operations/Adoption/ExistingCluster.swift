@@ -70,7 +70,7 @@ package struct ExistingCluster: Sendable {
     guard let spec = read.spec else {
       throw Failure(
         .preflight,
-        "the cluster does not fit a valid spec",
+        "the cluster cannot be described by a valid spec",
         why: read.diagnostics.filter { $0.severity == .error }.map(\.explanation)
           .joined(separator: "\n"),
         remedy: "change the cluster first, or choose another --name"

@@ -108,7 +108,10 @@ struct NetworkFaults {
     return [
       Failure.obstacle(
         nil,
-        "pods reach the API through the workers' own proxy, which ends: \(TerminalText.words(names))",
+        """
+        pods reach the API through the workers' own proxy, which will be removed: \
+        \(TerminalText.words(names))
+        """,
         "set \(key) there to \(spec.apiAddress.host), and restart these pods in kube-system first"
       )
     ]

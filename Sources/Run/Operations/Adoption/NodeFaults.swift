@@ -150,7 +150,7 @@ struct NodeFaults {
     else { return nil }
     return Failure.obstacle(
       host,
-      "its API server announces \(TerminalText.escape(address)), but its node has the address "
+      "its API server advertises \(TerminalText.escape(address)), but its node has the address "
         + "\(spec.nodeIP)",
       "let kubelet and API server use the same address first (--node-ip)"
     )

@@ -23,7 +23,7 @@ struct ProgramFaults {
       faults.append(
         Failure.obstacle(
           host,
-          "has copies in /etc/kubernetes/manifests, which start when the originals end: "
+          "has copies in /etc/kubernetes/manifests, which start when the originals are removed: "
             + TerminalText.words(copies),
           "move them to another directory"
         )
@@ -75,7 +75,10 @@ struct ProgramFaults {
         Failure.obstacle(
           host,
           "its \(unit) does not name the cluster's CA",
-          "set --client-ca-file in /etc/systemd/system/\(unit), by which Kubewright knows the host"
+          """
+          set --client-ca-file in /etc/systemd/system/\(unit), by which Kubewright identifies the \
+          host
+          """
         )
       )
     }

@@ -25,7 +25,7 @@ package struct BackupOperation: Sendable {
   ///   `state` if a file cannot be written.
   package func run(to path: String, passphrase ask: () throws -> Sensitive) async throws {
     guard session.cluster.manages(.servers) else {
-      throw Failure(.invalidInput, "Amazon EKS keeps the data of this cluster, and saves it")
+      throw Failure(.invalidInput, "Amazon EKS stores and backs up the data of this cluster")
     }
     // Old keys cannot read the secrets in the new data.
     try await SharedState(session).requireNewest()
@@ -78,7 +78,7 @@ package struct BackupOperation: Sendable {
     guard try EtcdSnapshotFile(path).digest() != nil else {
       throw Failure(
         .step,
-        "the snapshot of etcd arrived damaged",
+        "the etcd snapshot arrived damaged",
         remedy: "run the same command again"
       )
     }

@@ -40,7 +40,7 @@ package struct ClusterBackup: Sendable {
     try file.read(to: archive, passphrase: passphrase)
     try await Self.unpack(archive, into: folder)
     guard access("\(folder)/\(Self.spec)", F_OK) == 0 else {
-      throw Failure(.invalidInput, "\(file.path) has no \(Self.spec), so it is no backup")
+      throw Failure(.invalidInput, "\(file.path) has no \(Self.spec), so it is not a backup")
     }
   }
 
@@ -84,7 +84,7 @@ package struct ClusterBackup: Sendable {
       throw Failure(
         .state,
         "\(state.path) has the keys of a cluster already",
-        remedy: "use them, or move that directory away first"
+        remedy: "use them, or move that directory aside first"
       )
     }
     let copy: StateDirectory = StateDirectory(unpackedIn: folder)

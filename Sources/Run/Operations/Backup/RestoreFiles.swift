@@ -39,13 +39,13 @@ package struct RestoreFiles: Sendable {
     try Self.require(
       state,
       remedy: "a snapshot needs its keys: download that file too. If you have the state directory, "
-        + "you can also put the snapshot on a host of etcd, and run "
+        + "you can also put the snapshot on an etcd host, and run "
         + "`kubewright restore --from HOST --snapshot PATH`"
     )
     guard !Self.isDatabase(state) else {
       throw Failure(
         .invalidInput,
-        "\(state) is a snapshot of etcd, not the encrypted state",
+        "\(state) is an etcd snapshot, not the encrypted state",
         remedy: "name the snapshot \(stem).db, and the state \(state)"
       )
     }
@@ -65,8 +65,9 @@ package struct RestoreFiles: Sendable {
     guard try EtcdSnapshotFile(snapshot).digest() != nil else {
       throw Failure(
         .invalidInput,
-        "\(snapshot) is not a whole snapshot of etcd",
-        why: Self.isDatabase(snapshot) ? "it is cut off or damaged" : "it does not begin like one",
+        "\(snapshot) is not a complete etcd snapshot",
+        why: Self.isDatabase(snapshot)
+          ? "it is cut off or damaged" : "it does not have a snapshot header",
         remedy: "download it again, and undo any compression or encryption; or use an older one"
       )
     }

@@ -78,7 +78,7 @@ package struct SavedFiles {
       )
       try Checkout(ofSpec: spec).ignoreSecrets(and: [path])
       try AtomicFile.write(Array(bytes), to: target.path)
-      return "\(path) is back, from the backup"
+      return "\(path) was restored from the backup"
     }
   }
 }

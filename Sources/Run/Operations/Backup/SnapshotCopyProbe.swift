@@ -87,7 +87,7 @@ struct SnapshotCopyProbe: Sendable {
       "etcd.snapshots.copy has not copied a snapshot",
       why: session.cluster.redacting(result.standardError).split(separator: "\n").suffix(6)
         .joined(separator: "\n"),
-      remedy: "correct the command, its programs or its passwords, and run `kubewright up` again"
+      remedy: "correct the command, its binaries or its credentials, and run `kubewright up` again"
     )
   }
 }

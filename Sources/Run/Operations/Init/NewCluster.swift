@@ -190,7 +190,7 @@ package struct NewCluster: Sendable {
         : fault(
           "is a clone of \(other.argument)",
           why: "both have the machine id \(id)",
-          remedy: "give it an id of its own: as root, run `: >/etc/machine-id; "
+          remedy: "give it a unique machine ID: as root, run `: >/etc/machine-id; "
             + "rm -f /var/lib/dbus/machine-id; reboot`"
         )
     }

@@ -78,7 +78,7 @@ package struct RecoverOperation: Sendable {
       "\(state.path) has keys, so there is nothing to recover",
       remedy:
         "if somebody has copied them, run `kubewright revoke --operator`; if they are damaged "
-        + "or outdated, move that directory away, and run the same command again"
+        + "or outdated, move that directory aside, and run the same command again"
     )
   }
 
@@ -98,16 +98,16 @@ package struct RecoverOperation: Sendable {
     try await saveEtcd(onAnyOf: order.healthyMembers, observedState)
     do {
       try await applier.run(order.steps)
-      try await applier.gate.until("the API accepts you", host: nil) {
+      try await applier.gate.until("the API accepts your credentials", host: nil) {
         try state.record(podSubnets: try await observer.nodes(found).podSubnets)
         return nil
       }
     } catch  where order.healthyMembers.isEmpty && !Failures(in: error).failures.isEmpty {
       await session.events(
         .note(
-          "the keys of Secrets are back. Check that the spec has all members: /etc/etcd/cluster lists "
-            + "them. Only if most are lost for good, run "
-            + "`kubewright restore --from HOST`, and then `kubewright state recover` again"
+          "the encryption keys are recovered. Check that the spec has all members: "
+            + "/etc/etcd/cluster lists them. Only if most are permanently lost, run `kubewright "
+            + "restore --from HOST`, and then `kubewright state recover` again"
         )
       )
       throw error

@@ -19,9 +19,9 @@ package struct RecoveryPlan: Sendable {
   var endsSharing: Bool = false
 
   private static let course: [(phase: RecoveryPhase, text: String)] = [
-    (.lockedOut, "Store the keys of tokens and Secrets here, and make new CAs."),
-    (.lockedOut, "Save a snapshot of etcd, if its hosts keep snapshots."),
-    (.lockedOut, "Restart etcd and the API servers in turn, so that they accept you."),
+    (.lockedOut, "Store the token signing and encryption keys here, and create new CAs."),
+    (.lockedOut, "Save an etcd snapshot, if its hosts keep snapshots."),
+    (.lockedOut, "Restart etcd and the API servers in turn, so that they accept your credentials."),
     (.trusting, "Compare the cluster with the spec, and stop if they differ."),
     (.trusting, "Give all hosts the new CAs; their services restart in turn."),
     (.trusting, "Restart all Deployments, DaemonSets and StatefulSets."),
@@ -43,7 +43,8 @@ package struct RecoveryPlan: Sendable {
       ["In this order"] + steps,
       (warnings + cluster.userDataNotice).map { "warning: \($0)" },
       ["Cannot be undone", "  Every kubeconfig and certificate of the lost CAs stops working."]
-        + (endsSharing ? ["  The shared state ends, and other operators lose their access."] : []),
+        + (endsSharing
+          ? ["  The shared state is discarded, and other operators lose their access."] : []),
     ]
     return sections.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
   }
@@ -61,7 +62,7 @@ package struct RecoveryPlan: Sendable {
       )
     }
     if working(.controlPlane) < 2 || !quorum.isReached(by: working(.etcd) - 1) {
-      warnings.append("the API pauses while a server restarts; pods run on")
+      warnings.append("the API pauses while a server restarts; pods keep running")
     }
     if !droppedNames.isEmpty {
       let names: String = TerminalText.escape(droppedNames.joined(separator: ", "))
@@ -91,12 +92,12 @@ package struct RecoveryPlan: Sendable {
       : ["  certificates of your own CAs, which stay: `kubewright certs rotate-ca NAME`"]
     let lines: [String] =
       [
-        "\(cluster.name) is yours again, and rejects the certificates of the lost CAs.", "",
-        "A thief of the lost directory still has these. Replace them, with all servers up:",
-        "  the key of tokens, which can act as any pod: `kubewright tokens rotate-key`",
-        "  the key of Secrets, which opens snapshots: `kubewright secrets rotate-key`",
+        "\(cluster.name) is recovered, and rejects the certificates of the lost CAs.", "",
+        "Anyone with the lost directory still has these keys. Replace them, with all servers up:",
+        "  the token signing key, which can act as any pod: `kubewright tokens rotate-key`",
+        "  the encryption key, which opens snapshots: `kubewright secrets rotate-key`",
       ] + own + [
-        "  that computer's SSH key: remove it from authorized_keys on every host", "",
+        "  that machine's SSH key: remove it from authorized_keys on every host", "",
         "Next: `kubewright kubeconfig --merge`, and `kubewright state share` or a backup.",
       ] + absent.map { "\($0) still has the lost CAs: when it returns, run `kubewright up`." }
     return (lines + stranded).joined(separator: "\n")

@@ -78,7 +78,8 @@ struct SurvivingCluster: Sendable {
         throw Failure(
           .preflight,
           "the control planes \(witnesses[other].host.name) and \(host) disagree about \(path)",
-          why: "one has missed a rotation, or somebody has changed it; compare the files' dates",
+          why:
+            "one host has missed a rotation, or somebody has changed it; compare the files' dates",
           remedy: remedy
         )
       }

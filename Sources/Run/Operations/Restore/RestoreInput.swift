@@ -69,7 +69,7 @@ package struct RestoreInput: Sendable {
     throw Failure(
       .state,
       "the backup is from another cluster: it has another CA than \(stateReader.state.path)",
-      remedy: "if you want the backup's cluster, move that directory away and run restore again"
+      remedy: "if you want the backup's cluster, move that directory aside and run restore again"
     )
   }
 

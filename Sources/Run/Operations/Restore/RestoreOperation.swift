@@ -90,8 +90,8 @@ package struct RestoreOperation: Sendable {
     if mayContinue, let record = unfinished, record.phase != .stopped {
       await session.events(
         .note(
-          "the data is back since the restore of \(record.stamp), and this run only finishes that "
-            + "one; to replace the data once more, add --again"
+          "the data has been in place since the restore of \(record.stamp), and this run only "
+            + "finishes that restore; to replace the data once more, add --again"
         )
       )
       // Somebody may have edited the spec since.
@@ -107,7 +107,7 @@ package struct RestoreOperation: Sendable {
       if unfinished?.id != record.id { await proposal.prover.discard(withBinaries: false) }
       throw error
     }
-    await session.events(.note("the data is back"))
+    await session.events(.note("the data is restored"))
     var agreement: Agreement = .procedure
     agreement.add(proposal.plan)
     return try await finish(record, Approval(of: agreement, agrees: agrees), verifies: verifies)
@@ -129,7 +129,7 @@ package struct RestoreOperation: Sendable {
     let prover = RestoreValidator(observedState, record, stateReader)
     do {
       try await Applier(found, stateReader, timeout: timeout).run(observedState.delivery)
-      await session.events(.phase("prove the data on \(record.seed)"))
+      await session.events(.phase("validate the data on \(record.seed)"))
       let data: DataReport =
         if let earlier { earlier } else { try await prover.prove(upload: input.upload()) }
       if case .snapshot = input.source { record.snapshotRevision = data.revision }
@@ -149,7 +149,10 @@ package struct RestoreOperation: Sendable {
       var plan: ClusterPlan = try Planner.plan(observedState, restoring: record, proof, at: .now())
       if let repeated {
         plan.warnings.append(
-          "\(repeated.what), so a repeat keeps the data; only --again discards the writes since"
+          """
+          \(repeated.what), so a second run keeps the data; only --again discards the writes since \
+          then
+          """
         )
       }
       plan.warnings += session.addresses.warnings
@@ -200,7 +203,7 @@ package struct RestoreOperation: Sendable {
       if left.reasons.isEmpty, checks.allSatisfy(\.passed) {
         try session.state.update { $0.restore?.phase = .ended }
         await session.events(
-          .note("the data is back, and the restore of \(record.stamp) is complete")
+          .note("the data is restored, and the restore of \(record.stamp) is complete")
         )
       }
       await session.events(.note("members that had data keep it in \(record.formerData)"))

@@ -25,7 +25,7 @@ package struct UndoOperation: Sendable {
       try await agrees(steps)
       let applier = Applier(found, session.stateReader, timeout: timeout)
       try await applier.run(steps)
-      await session.events(.note("the previous data is back, and the services start"))
+      await session.events(.note("the previous data is restored, and the services start"))
       await session.events(
         .note("servers have their previous settings; correct the spec before `kubewright up`")
       )
@@ -37,7 +37,11 @@ package struct UndoOperation: Sendable {
         try await found.clients.withAnyAPI { _ in nil }
       }
       await session.events(
-        .note("the API serves; controllers and proxies follow, and `kubewright verify` checks them")
+        .note(
+          """
+          the API is available; controllers and proxies follow, and `kubewright verify` checks them
+          """
+        )
       )
     }
   }

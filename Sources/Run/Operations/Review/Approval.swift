@@ -87,7 +87,7 @@ package actor Approval {
       return true
     }
     if !isFirst {
-      await events(.note("the next plan needs your consent, because of this:"))
+      await events(.note("the next plan needs your approval, because of these changes:"))
       for line in list.split(separator: "\n") { await events(.note("  \(line)")) }
     }
     guard try await agrees(plan) else {

@@ -129,8 +129,8 @@ struct Revocation: Sendable {
     let holders: [String] = record.hosts + (record.includesOperator ? ["a state directory"] : [])
     let keys: [String?] = [
       record.replacesAllKeys ? "all CAs" : "the cluster CA",
-      phases[.secrets] == nil ? nil : "the key for Secrets",
-      phases[.tokens] == nil ? nil : "the key for tokens",
+      phases[.secrets] == nil ? nil : "the encryption key for Secrets",
+      phases[.tokens] == nil ? nil : "the token signing key",
       replacesSharedKey ? "the key of the shared state" : nil,
     ]
     let lines: [String?] = [
@@ -180,10 +180,15 @@ struct Revocation: Sendable {
         phases[.tokens] != nil,
         "Copies of the tokens in Secrets; pods that mount one need a restart."
       ),
-      (true, "The logins of registries and proxies, and the secret files that the spec names."),
+      (
+        true, "The credentials of registries and proxies, and the secret files that the spec names."
+      ),
       (
         isServer && phases[.tokens] == nil,
-        "The key for tokens, which stays valid: upgrade to Kubernetes 1.21 or later, and run `kubewright tokens rotate-key`."
+        """
+        The token signing key, which stays valid: upgrade to Kubernetes 1.21 or later, and run \
+        `kubewright tokens rotate-key`.
+        """
       ),
       (
         isServer && isShared && !isOperator,

@@ -108,7 +108,7 @@ package struct RotationOperation: Sendable {
     if rotation == .tokenKey, !Catalog.standard.has(.boundTokens, at: release.minor) {
       throw Failure(
         .invalidInput,
-        "with Kubernetes \(release), all pods would lose the API until they restart",
+        "with Kubernetes \(release), all pods would lose API access until they restart",
         why: "their tokens are in secrets, and pods read them at the start",
         remedy: "upgrade to 1.21 or later first"
       )
@@ -197,7 +197,9 @@ package struct RotationOperation: Sendable {
     let returning: [String] = (try? await nodes.workloadsThatMayReturn()) ?? []
     let lists: [(text: String, names: [String])] = [
       (
-        "these nodes get no new certificates, and lose the API until `kubewright up` reaches them",
+        """
+        these nodes get no new certificates, and lose API access until `kubewright up` reaches them
+        """,
         cutOff
       ),
       (

@@ -56,20 +56,21 @@ enum RotationStep: Sendable, Equatable {
     func names(_ all: [AuthorityName]) -> String { all.map(\.rawValue).joined(separator: ", ") }
     return switch self {
     case .requireOwnServers: (.reads, "check that all API servers are in the spec")
-    case .requireOwnNodes: (.reads, "check that all nodes that work are in the spec")
+    case .requireOwnNodes: (.reads, "check that all running nodes are in the spec")
     case .requireLastingEndpoint: (.reads, "check that no static pod holds the endpoint")
-    case .trust(let name): (.replacesCredentials, "everything trusts a new \(name.rawValue) CA too")
+    case .trust(let name):
+      (.replacesCredentials, "all components trust a new \(name.rawValue) CA too")
     case .sign(let name):
       (.replacesCredentials, "the new \(name.rawValue) CA signs all certificates")
     case .distrust(let all):
-      (.replacesCredentials, "nothing trusts the old CA any more: \(names(all))")
+      (.replacesCredentials, "no component trusts the old CA any more: \(names(all))")
     case .replaceExpired(let all):
       (
         .replacesCredentials,
         "new CAs sign all certificates, because these have expired: \(names(all))"
       )
-    case .addSecretsKey: (.replacesCredentials, "a new key, which all API servers can read with")
-    case .useSecretsKey: (.replacesCredentials, "all API servers write with the new key")
+    case .addSecretsKey: (.replacesCredentials, "all API servers can decrypt with a new key")
+    case .useSecretsKey: (.replacesCredentials, "all API servers encrypt with the new key")
     case .rewriteSecrets: (.replacesCredentials, "encrypt all secrets again")
     case .removeSecretsKey: (.replacesCredentials, "the old key is no longer needed")
     case .addTokenKey: (.replacesCredentials, "all API servers accept tokens of a new key too")
@@ -81,14 +82,15 @@ enum RotationStep: Sendable, Equatable {
         .replacesCredentials,
         "issue these certificates again: \(ShortList.of(leaves.map(\.description)))"
       )
-    case .rollOut(.check): (.reads, "check that the hosts work")
-    case .rollOut(.afterAsking): (.listed, "show the changes of the hosts, ask, and make them")
+    case .rollOut(.check): (.reads, "check that the hosts are healthy")
+    case .rollOut(.afterAsking):
+      (.listed, "show the host changes, ask for confirmation, and apply them")
     case .rollOut: (.listed, "update the hosts; services that need it restart, host by host")
     case .restartWorkloads:
       (.restartsWorkloads, "restart all Deployments, DaemonSets and StatefulSets")
     case .withdrawAuthorities:
       (.replacesCredentials, "remove CAs that are no longer trusted from the API")
-    case .saveEtcd: (.listed, "save a snapshot of etcd")
+    case .saveEtcd: (.listed, "save an etcd snapshot")
     case .record: (.listed, "")
     case .replaceSharedKey: (.replacesCredentials, "encrypt the shared state with a new passphrase")
     case .isolateNodes(let hosts):
@@ -248,7 +250,7 @@ package struct RotationPlan: Sendable {
       case .secretsKey:
         ["Replaces the key that encrypts secrets. The old one stays here, for restores."]
       case .tokenKey:
-        ["Replaces all tokens of service accounts, also those used outside the cluster."]
+        ["Replaces all service account tokens, also those used outside the cluster."]
       case .certificates: ["Renews certificates, for the same keys."]
       case .revocation: revocation?.meaning ?? []
       }

@@ -76,7 +76,7 @@ struct RotationSteps: Sendable {
       throw Failure(
         .invalidInput,
         "Kubewright cannot replace the keys of \(cluster.name)",
-        why: "Amazon EKS has them",
+        why: "Amazon EKS manages them",
         remedy: "see the documentation of EKS"
       )
     }
@@ -161,7 +161,7 @@ struct RotationSteps: Sendable {
     guard let first = others.first else { return }
     throw Failure(
       .state,
-      "these nodes would lose the API with the old CA: \(others.joined(separator: ", "))",
+      "these nodes would lose API access with the old CA: \(others.joined(separator: ", "))",
       why: "their hosts are not in the spec, so they get no new certificates",
       remedy: Remedy(
         """
@@ -180,8 +180,8 @@ struct RotationSteps: Sendable {
       throw Failure(
         .state,
         host: node.name,
-        "its node works, but would lose the API, because the host does not answer over SSH",
-        remedy: Remedy("repair its login, or turn it off; then \(.runAgain)")
+        "its node works, but would lose API access, because the host does not answer over SSH",
+        remedy: Remedy("fix SSH access, or shut the host down; then \(.runAgain)")
       )
     }
   }
@@ -255,7 +255,7 @@ struct RotationSteps: Sendable {
     guard kind != .toAllWorkers || absent.isSuperset(of: plan.skippedHosts) else {
       throw Failure(
         .step,
-        "some workers do not have the new CA yet, and would lose the API with the next step",
+        "some workers do not have the new CA yet, and would lose API access with the next step",
         why: plan.skipped.joined(separator: "\n"),
         remedy: "repair them or remove them from the spec, then run the same command again"
           + (session.cluster.members.isEmpty

@@ -76,7 +76,7 @@ struct StoredTokens: Sendable {
     guard !secrets.isEmpty else { return }
     await session.events(
       .note(
-        "warning: these secrets cannot change, and their tokens become invalid, so make them again: "
+        "warning: these secrets are immutable, and their tokens become invalid, so recreate them: "
           + secrets.map(\.title).sorted().prefix(20).joined(separator: ", ")
       )
     )

@@ -226,7 +226,7 @@ actor OperatorLock {
       .locked,
       "another operator is changing this cluster",
       why: person.isEmpty ? nil : "\(TerminalText.escape(person)) has started a run",
-      remedy: "wait until it ends, then run the command again"
+      remedy: "wait until that run finishes, then run the command again"
     )
   }
 }

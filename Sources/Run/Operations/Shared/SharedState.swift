@@ -179,7 +179,7 @@ package struct SharedState: Sendable {
     _ = try await session.fleet.guarded(by: observedState).all(of: hosts) {
       try await $0.run(
         SharedStateScripts.abandon(as: version),
-        or: "cannot end the shared state",
+        or: "cannot discard the shared state",
         remedy: "\(.runAgain)"
       )
     }
@@ -262,7 +262,7 @@ package struct SharedState: Sendable {
         throw Failure(
           .state,
           "\(state.path) has the keys of another cluster",
-          remedy: "move that directory away, and run the same command again"
+          remedy: "move that directory aside, and run the same command again"
         )
       }
       // Hosts cannot change what is in the file, but they can offer an old one. Early copies of
@@ -302,7 +302,7 @@ package struct SharedState: Sendable {
       await session.events(
         .note(
           "kept the local changes in \(state.path), because the state on the hosts is not newer; "
-            + "the next run uploads them. To discard them, move the directory away and pull again"
+            + "the next run uploads them. To discard them, move the directory aside and pull again"
         )
       )
       return false

@@ -16,7 +16,7 @@ enum AddonDown: Rule {
         evidence: addon.problem.map { [$0.what] } ?? [],
         repair: addon.isOurs ? Remedies.up + ", which restores its objects" : nil,
         remedies: [
-          addon.problem?.remedy ?? (addon.isOurs ? nil : "`kubectl get events -A` tells why")
+          addon.problem?.remedy ?? (addon.isOurs ? nil : "`kubectl get events -A` shows the cause")
         ]
       )
       if addon.wanted > 0 { finding.cause = addon.problem?.host.map(Part.pods) ?? .scheduling }

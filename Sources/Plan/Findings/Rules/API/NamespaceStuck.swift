@@ -9,11 +9,11 @@ enum NamespaceStuck: Rule {
       Finding(
         .advice,
         .discovery,
-        "the namespace \(namespace.name) stays Terminating",
+        "the namespace \(namespace.name) is stuck in Terminating",
         evidence: namespace.messages,
         remedies: [
           "start the controller that these finalizers wait for",
-          "remove the finalizers with `kubectl edit`; what they would clean up then stays",
+          "remove the finalizers with `kubectl edit`; this skips their cleanup",
         ]
       )
     }

@@ -13,7 +13,7 @@ enum PodsRejected: Rule {
         "the API cannot create pods",
         evidence: [why],
         remedies: [
-          "a webhook fails or is mute; repair its pods or its certificate, or delete it: "
+          "a webhook fails or does not respond; repair its pods or its certificate, or delete it: "
             + "`kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations`",
           Remedies.log(of: "kube-apiserver", on: "HOST"),
         ]

@@ -15,7 +15,7 @@ enum TokenKeyChanged: HostRule {
       Finding(
         .broken,
         .machine(host.name, what: name),
-        "its key for the tokens of pods is not the one in the state directory",
+        "its service account signing key is not the one in the state directory",
         remedies: [
           "if somebody has rotated it, get their state directory",
           "if the host's key is the wrong one, run `mv /etc/kubernetes/pki/sa.pub /root` there, and "

@@ -15,7 +15,7 @@ enum EtcdDataMissing: HostRule {
         .broken,
         host.etcd,
         "etcd's data is not in /var/lib/etcd",
-        remedies: ["if it is on a disk of its own, mount that"]
+        remedies: ["if it is on a separate disk, mount that disk"]
           + (evidence.hasQuorum(without: host.name)
             ? [Remedies.rejoin] : Remedies.restore(evidence)),
         assuming: [Remedies.rejoin: .upInstalls]

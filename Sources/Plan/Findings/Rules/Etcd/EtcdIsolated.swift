@@ -12,9 +12,9 @@ enum EtcdIsolated: HostRule {
       Finding(
         .broken,
         host.etcd,
-        "its etcd member does not reach the others",
+        "its etcd member cannot reach the other members",
         log: "etcd.service",
-        remedies: ["open port 2380 between the hosts of etcd, in both directions"]
+        remedies: ["open port 2380 between the etcd hosts, in both directions"]
       )
     ]
   }

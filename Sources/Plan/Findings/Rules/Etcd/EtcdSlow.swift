@@ -17,7 +17,7 @@ enum EtcdSlow: HostRule {
         evidence: [
           "\(member.slowSyncs) of \(member.syncs) writes since its start took over 128 ms"
         ],
-        remedies: ["move other work off that disk, or give /var/lib/etcd an SSD of its own"]
+        remedies: ["move other work off that disk, or give /var/lib/etcd a dedicated SSD"]
       )
     ]
   }

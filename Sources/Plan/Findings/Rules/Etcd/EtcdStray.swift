@@ -13,7 +13,7 @@ enum EtcdStray: HostRule {
         .broken,
         host.etcd,
         "its member is \(stray)",
-        remedies: ["`kubewright plan` names the ways to keep either cluster's data"]
+        remedies: ["`kubewright plan` shows how to keep either cluster's data"]
       )
     ]
   }

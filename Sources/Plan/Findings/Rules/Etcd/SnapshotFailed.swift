@@ -16,9 +16,9 @@ enum SnapshotFailed: HostRule {
       Finding(
         .broken,
         .machine(host.name, what: unit),
-        "the last snapshot of etcd has failed",
+        "the last etcd snapshot has failed",
         log: unit,
-        remedies: ["remove the cause; then, \(Remedies.restart(unit))"]
+        remedies: ["fix the cause; then, \(Remedies.restart(unit))"]
       )
     ]
   }

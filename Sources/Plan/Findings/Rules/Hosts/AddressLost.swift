@@ -23,8 +23,8 @@ enum AddressLost: HostRule {
         lost.what,
         evidence: [lost.why ?? ""],
         remedies: [
-          "give the host its address back",
-          "write the new one into \(keys), and run `kubewright up`",
+          "restore the host's address",
+          "write the new address into \(keys), and run `kubewright up`",
         ]
       )
     ]

@@ -63,7 +63,7 @@ enum ClockWrong: Rule {
         ? "this machine's clock is \(text(-skew)) those of all hosts"
         : "its clock is \(text(skew)) this machine's",
       evidence: errors.prefix(1).map { "so the state of the cluster is unknown: \($0)" },
-      remedies: ["find out which is wrong, and \(remedy)"]
+      remedies: ["find out which clock is wrong, and \(remedy)"]
     )
     finding.rule = name
     return (finding, rest)

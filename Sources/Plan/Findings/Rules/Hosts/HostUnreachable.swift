@@ -24,8 +24,9 @@ enum HostUnreachable: Rule {
         "if it has another address now, correct ssh.address in the spec, and run `kubewright up`"
       let lost: String =
         needsRestore
-        ? "if it is lost, so is etcd's quorum: put another in its place in the spec, and use `kubewright restore`"
-        : "if it is lost, put another in its place or take it out of the spec, and run `kubewright up`"
+        ? "if it is lost, so is etcd's quorum: replace the host in the spec, and use `kubewright "
+          + "restore`"
+        : "if it is lost, replace the host or remove it from the spec, and run `kubewright up`"
       return Finding(
         .broken,
         subject,

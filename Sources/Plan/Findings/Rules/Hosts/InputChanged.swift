@@ -20,7 +20,7 @@ enum InputChanged: HostRule {
         .service(program: service.program, host.name),
         "\(service.program) runs with files that have changed since its start",
         evidence: edited + [program].compactMap(\.self),
-        repair: edited.isEmpty ? nil : Remedies.up + ", which restores those that it has written",
+        repair: edited.isEmpty ? nil : Remedies.up + ", which restores the files that it manages",
         remedies: ["to use them now, \(Remedies.restart(service.unit))"]
       )
     }
@@ -42,7 +42,7 @@ enum InputChanged: HostRule {
       Finding(
         .advice,
         .machine(host.name, what: "name servers"),
-        "its DNS pod asks name servers that the host no longer has",
+        "its DNS pod queries name servers that the host no longer has",
         evidence: [
           "it asks \(former.map(\.description).brief)",
           "the host has \(present.map(\.description).brief)",

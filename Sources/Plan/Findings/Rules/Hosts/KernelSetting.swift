@@ -24,7 +24,7 @@ enum KernelSetting: HostRule {
         "\($0) is 0, so pods lose traffic",
         explains: [.pods(host.name)],
         repair: Remedies.up,
-        remedies: ["if it returns, look for it in /etc/sysctl.conf and /etc/sysctl.d"]
+        remedies: ["if the value comes back, look for it in /etc/sysctl.conf and /etc/sysctl.d"]
       )
     }
   }

@@ -40,7 +40,7 @@ extension HostEvidence {
         return Finding(
           .broken,
           subject,
-          unit.reply == .waiting ? "\(program) hangs in its start" : "\(program) does not start",
+          unit.reply == .waiting ? "\(program) hangs during startup" : "\(program) does not start",
           log: service.unit,
           repair: repair,
           remedies: ["if it rejects a setting of the spec, correct that", logs]

@@ -34,8 +34,8 @@ enum MaintenanceStopped: Rule {
     guard seconds <= longestSilence else {
       let what: String = "`kubewright maintain` has not reported for \(seconds / 60) minutes"
       let remedy: String =
-        "\(log)\n  if you have ended it on purpose, run `kubectl -n kube-system delete configmap "
-        + "kubewright-maintenance`"
+        "\(log)\n  if you have stopped the service on purpose, run `kubectl -n kube-system delete "
+        + "configmap kubewright-maintenance`"
       return halts + [finding(.broken, what, nil, remedy)]
     }
     return halts
@@ -54,7 +54,7 @@ enum MachineWaiting: Rule {
     let remedy: String = "correct the machine or the group's `join`; the machine tries again"
     return found.refusals.map { Finding(.advice, .object(title: $0), $0, remedies: [remedy]) }
       + found.held.sorted { $0.key < $1.key }.map { name, text in
-        let remedy: String = "if the machine is gone for good, run `kubectl delete node \(name)`"
+        let remedy: String = "if the machine is permanently gone, run `kubectl delete node \(name)`"
         return Finding(.advice, .object(title: text), text, remedies: [remedy])
       }
   }

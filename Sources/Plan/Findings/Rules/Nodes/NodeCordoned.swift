@@ -18,7 +18,7 @@ enum NodeCordoned: Rule {
       return Finding(
         .advice,
         .node(host.name),
-        "its node is cordoned" + (isAll ? ", and no other takes pods" : ""),
+        "its node is cordoned" + (isAll ? ", and no other node is schedulable" : ""),
         remedies: [remedy]
       )
     }

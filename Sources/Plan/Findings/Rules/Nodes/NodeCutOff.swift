@@ -19,7 +19,7 @@ enum NodeCutOff: HostRule {
         .link(host.name),
         "does not reach the API at \(link.server)",
         remedies: [
-          "check the name, the firewalls and any load balancer on the way there",
+          "check the name, the firewalls and any load balancer in between",
           "if the API has moved, " + (isEndpoint ? "correct controlPlane.endpoint and " : "")
             + Remedies.up,
         ]

@@ -4,13 +4,14 @@
 enum NodePressure: HostRule {
   static let name = "node-pressure"
   static let memoryRemedy =
-    "give the host more memory, or limit what `ps aux --sort=-rss | head` shows there"
+    "give the host more memory, or limit the processes that `ps aux --sort=-rss | head` shows there"
 
   /// The remedies, keyed by the kubelet's conditions.
   static let remedies = [
     "MemoryPressure": memoryRemedy,
     "DiskPressure": "free space on the disks of the kubelet and the container runtime",
-    "PIDPressure": "stop what `ps -eo nlwp,comm --sort=-nlwp | head` shows on the host",
+    "PIDPressure":
+      "stop the processes that `ps -eo nlwp,comm --sort=-nlwp | head` shows on the host",
   ]
 
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)

@@ -60,7 +60,7 @@ struct HookRun: Sendable {
           why: Redactor(hook.object.secrets).redact(
             ([why] + log).joined(separator: "\n")
           ),
-          remedy: "remove the cause; the next `kubewright up` runs the hook again"
+          remedy: "fix the cause; the next `kubewright up` runs the hook again"
         )
       case .running:
         let problem = try await pods(of: live).compactMap(PodProblem.init).last
@@ -69,7 +69,8 @@ struct HookRun: Sendable {
         var failure = poll.failure(reason)
         failure.remedy =
           problem?.isLasting == true
-          ? problem?.remedy : "run `kubewright up` again, which goes on waiting, or raise --timeout"
+          ? problem?.remedy
+          : "run `kubewright up` again, which continues to wait, or raise --timeout"
         for refused in await RefusedPods.all(in: hook.object.namespace ?? "default", api)
         where refused.workload.identity == hook.object.identity {
           failure.why = refused.description(hiding: hook.object.secrets)

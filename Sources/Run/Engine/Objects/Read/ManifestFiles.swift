@@ -90,7 +90,7 @@ package enum ManifestFiles {
       throw Failure(
         .invalidInput,
         "spec.manifests names \(path), which does not exist",
-        remedy: "correct the path; a relative path starts at the spec's directory"
+        remedy: "correct the path; paths are relative to the spec's directory"
       )
     }
     guard kind == .folder else { return [path] }

@@ -53,7 +53,7 @@ struct RefusedPods: Sendable {
   /// A workload that is not among the spec's `objects` comes from the operator of a chart.
   func remedy(among objects: [APIObject]) -> String {
     guard message.contains("violates PodSecurity") else {
-      return "remove the cause; Kubernetes then tries again by itself"
+      return "fix the cause; Kubernetes then tries again by itself"
     }
     return ServerWarnings.podSecurityRemedy(
       in: workload.namespace ?? "default",
