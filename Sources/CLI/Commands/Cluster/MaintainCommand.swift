@@ -11,7 +11,7 @@ struct MaintainCommand: ConsoleCommand {
     commandName: "maintain",
     abstract: "Admit and remove machines, renew certificates and install patches, until stopped.",
     discussion: """
-      It works from the spec that was applied last, asks nothing, and applies no edit of the spec. \
+      It works from the spec that was applied last, never prompts, and ignores later spec changes. \
       It takes the operators' lock while it changes something, and for its hourly check of \
       certificates.
       """
