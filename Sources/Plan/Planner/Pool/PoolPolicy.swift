@@ -24,6 +24,9 @@ package struct PoolPolicy: Sendable {
     self.now = now
   }
 
+  /// False if the node was deleted, even if the kubelet has registered a new node since.
+  private func hasOwnNode(_ name: String) -> Bool { nodes[name]?.hasSubnet == true }
+
   private func isSilent(_ member: HostSpec) -> Bool {
     nodes[member.name].map { $0.silentSince != nil } ?? true
   }
@@ -31,7 +34,7 @@ package struct PoolPolicy: Sendable {
   /// Whether a member that works or joins has repeated its announcement.
   package func isKnown(_ machine: Announcement) -> Bool {
     cluster.members.contains {
-      machine.isFrom($0) && (!isSilent($0) || $0.membership?.phase != .joined)
+      machine.isFrom($0) && (!isSilent($0) && hasOwnNode($0.name) || !$0.hasJoined)
     }
   }
 
@@ -112,7 +115,7 @@ package struct PoolPolicy: Sendable {
       guard let group = cluster.openGroup(machine.group) else { continue }
       if cluster.members.contains(where: machine.isFrom) {
         // After a reboot, the announcement can come before the kubelet's first report.
-        guard case .confirmed(let isInstalled) = answer, !isInstalled || nodes[machine.name] == nil
+        guard case .confirmed(let isInstalled) = answer, !isInstalled || !hasOwnNode(machine.name)
         else { continue }
         again.append(machine.host(in: group, phase: .joining))
         continue
@@ -135,7 +138,7 @@ package struct PoolPolicy: Sendable {
         reason = "the group \(group.name) is full (join.max is \(group.maximum))"
       } else {
         for name in replaced { plan.removals[name] = "\(machine.title) has replaced it" }
-        let keepsNode: Bool = replaced.isEmpty && nodes[machine.name]?.hasSubnet == true
+        let keepsNode: Bool = replaced.isEmpty && hasOwnNode(machine.name)
         let returns: Bool = answer == .confirmed(isInstalled: true) && !keepsNode
         admitted.append(machine.host(in: group, phase: returns ? .returning : .joining))
         continue

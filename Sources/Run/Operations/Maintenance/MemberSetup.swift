@@ -34,7 +34,12 @@ struct MemberSetup: Sendable {
   /// A slow machine continues after the other machines.
   func admit(_ machines: [HostSpec], failed: inout [String: Failure]) async throws {
     let previous: [String: PoolNode] = try await client.nodes()
-    var batches: [[HostSpec]] = [machines]
+    // A recorded machine may have been slow in the previous run.
+    let recorded: [String] = try cluster().members.map(\.name)
+    var batches: [[HostSpec]] = [
+      machines.filter { !recorded.contains($0.name) },
+      machines.filter { recorded.contains($0.name) },
+    ]
     while !batches.isEmpty {
       let batch: [HostSpec] = batches.removeFirst()
       guard !batch.isEmpty else { continue }
