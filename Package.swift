@@ -447,10 +447,10 @@ if let only = Context.environment["KUBEWRIGHT_ONLY"], !only.isEmpty {
   package.products.removeAll { !needed.contains($0.name) }
 }
 
-for (folder, names) in layers {
+for (directory, names) in layers {
   for target in package.targets
   where names.contains(where: { target.name == $0 || target.name == "\($0)Tests" }) {
-    target.path = "\(target.isTest ? "Tests" : "Sources")/\(folder)/\(target.name)"
+    target.path = "\(target.isTest ? "Tests" : "Sources")/\(directory)/\(target.name)"
   }
 }
 

@@ -42,7 +42,7 @@ import Values
   @Test("a tar archive has the files that Python finds, within the limit")
   func tar() async throws {
     let archive = Tar.archive([
-      .init(path: "blobs", mode: 0o755, content: .folder),
+      .init(path: "blobs", mode: 0o755, content: .directory),
       .init(path: "blobs/1", mode: 0o644, content: .file([UInt8](repeating: 7, count: 600))),
       .init(path: "./index.json", mode: 0o644, content: .file("{}".bytes)),
       .init(path: "layer.tar", mode: 0o777, content: .link("blobs/1")),

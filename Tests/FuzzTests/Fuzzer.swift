@@ -49,12 +49,12 @@ struct Fuzzer {
     let seed =
       settings["KUBEWRIGHT_FUZZ_SEED"].flatMap { UInt64($0) }
       ?? (seconds == nil ? 1 : UInt64.random(in: 0...UInt64.max))
-    var trial = try Trial(name: name, seed: seed, hasReference: hasReference)
+    var runner = try PropertyRunner(name: name, seed: seed, hasReference: hasReference)
     if let path = settings["KUBEWRIGHT_FUZZ_INPUT"] {
-      _ = try await trial.run([Array(try Data(contentsOf: URL(filePath: path)))], check)
+      _ = try await runner.run([Array(try Data(contentsOf: URL(filePath: path)))], check)
       return
     }
-    let valid = try await trial.run(corpus.map(finish), check)
+    let valid = try await runner.run(corpus.map(finish), check)
     try #require(valid.allSatisfy { $0.isValid }, "the parser must accept the corpus")
 
     var mutator = Mutator(words: words, random: SeededGenerator(seed: seed))
@@ -63,7 +63,7 @@ struct Fuzzer {
     let end = ContinuousClock.now + .seconds(seconds ?? 0)
     repeat {
       let batch = (0..<Self.batchSize).map { _ in mutation(of: pool, &mutator) }
-      for (bytes, result) in zip(batch, try await trial.run(batch.map(finish), check))
+      for (bytes, result) in zip(batch, try await runner.run(batch.map(finish), check))
       where result.isValid {
         accepted += 1
         // Accepted inputs are mutated further, unless their mutations would lack a reference too.
@@ -73,9 +73,9 @@ struct Fuzzer {
       }
       count += batch.count
     } while ContinuousClock.now < end
-    print("\(name): \(count) inputs, \(accepted) accepted, \(trial.compared) with a reference")
+    print("\(name): \(count) inputs, \(accepted) accepted, \(runner.compared) with a reference")
     #expect(accepted > 0 && accepted < count, "the inputs must include valid and invalid ones")
-    #expect(trial.compared > 0 || !hasReference)
+    #expect(runner.compared > 0 || !hasReference)
   }
 
   private func mutation(of pool: [[UInt8]], _ mutator: inout Mutator) -> [UInt8] {
@@ -93,7 +93,7 @@ struct Fuzzer {
 }
 
 /// Runs a check, and keeps the first input that violates each property.
-private struct Trial {
+private struct PropertyRunner {
   let name: String
   let seed: UInt64
   let hasReference: Bool

@@ -26,9 +26,9 @@ enum Reference {
   }
 
   static func verdicts(_ format: String, _ inputs: [[UInt8]]) async throws -> [Verdict] {
-    let program = String(decoding: PackageResources.references_py, as: UTF8.self)
+    let script = String(decoding: PackageResources.references_py, as: UTF8.self)
     let result = try await Command.run(
-      ["python3", "-X", "utf8", "-c", program, format],
+      ["python3", "-X", "utf8", "-c", script, format],
       input: inputs.map { Hex.encode($0) + "\n" }.joined()
     )
     let lines = result.output.utf8.split(separator: 0x0a).map {

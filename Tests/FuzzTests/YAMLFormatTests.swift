@@ -48,7 +48,7 @@ import YAML
       let documents: [YAMLNode]
       do {
         documents = try Self.documents(input.text)
-      } catch let fault as YAMLFault {
+      } catch let fault as YAMLError {
         let message = fault.diagnostic.description
         try demand(message.isPrintable, "an error has no control characters")
         try demand(message.utf8.count < 2000, "an error is short")

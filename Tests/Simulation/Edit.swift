@@ -52,14 +52,14 @@ struct Settings: Equatable {
     manifests == other.manifests && chart == other.chart && files == other.files
   }
 
-  func add(to cluster: inout ClusterSpec, _ folder: SpecFolder) {
+  func add(to cluster: inout ClusterSpec, _ directory: SpecDirectory) {
     cluster.upgrade = upgrade
     if hasMetrics { cluster.addons.componentMetrics = ComponentMetricsSpec() }
     cluster.manifests = SimulatedManifest.allCases.filter { manifests[$0] != nil }
-      .map { .path(folder.path(of: $0)) }
-    if hasApplications { cluster.manifests.append(.path(folder.applications)) }
+      .map { .path(directory.path(of: $0)) }
+    if hasApplications { cluster.manifests.append(.path(directory.applications)) }
     if chart != nil {
-      cluster.charts = [SimulatedChart.spec(values: folder.values)]
+      cluster.charts = [SimulatedChart.spec(values: directory.values)]
       cluster.charts[0].manager = chartManager
     }
     for (index, host) in cluster.hosts.enumerated() {
@@ -69,7 +69,7 @@ struct Settings: Equatable {
       }
       guard files != nil else { continue }
       let paths = ["/etc/motd"] + (isWorker ? ["/etc/systemd/system/kubelet.service.d/a.conf"] : [])
-      cluster.hosts[index].system.files = paths.map { HostFileSpec(path: $0, from: folder.file) }
+      cluster.hosts[index].system.files = paths.map { HostFileSpec(path: $0, from: directory.file) }
     }
   }
 }

@@ -7,7 +7,7 @@ import Spec
 /// Something that a run has done to a simulated machine, in the API or on the operator's machine.
 ///
 /// Objects have the names that plans give them.
-enum Happening: Hashable {
+enum RecordedEffect: Hashable {
   case wiped(String)
   case rebooted(String)
   case installed(ResourceID, on: String)
@@ -41,7 +41,7 @@ enum Happening: Hashable {
 struct Expectation {
   let command: Command
   private let pods: PodsDuringUpgrade
-  private var announced: Set<Happening> = []
+  private var announced: Set<RecordedEffect> = []
   /// The hosts whose pods stay without a drain.
   private var staying: Set<String> = []
   private var hasAgreed = false
@@ -80,7 +80,7 @@ struct Expectation {
       switch step.action {
       case .drain: drained += step.hosts
       case .podsStay: kept += step.hosts
-      case .reboot: announced.formUnion(step.hosts.map(Happening.rebooted))
+      case .reboot: announced.formUnion(step.hosts.map(RecordedEffect.rebooted))
       case .awaitCommand(let text): announced.insert(.ran(text))
       default: continue
       }
@@ -94,7 +94,7 @@ struct Expectation {
     announced.formUnion(text.split(separator: "`").map { .ran(String($0)) })
   }
 
-  func allows(_ happening: Happening) -> Bool {
+  func allows(_ happening: RecordedEffect) -> Bool {
     if announced.contains(happening) { return true }
     switch happening {
     // Stored hooks are a record that follows the chart; only running them needs consent.
@@ -135,7 +135,7 @@ extension World {
 
   func agree(toText text: String) { expectation.read(text: text) }
 
-  func witness(_ happening: Happening) {
+  func witness(_ happening: RecordedEffect) {
     // The service asks nobody, so other rules apply.
     guard pool == nil else { return checkPool(after: happening) }
     if !expectation.allows(happening) { violate(happening.invariant, "\(happening)") }

@@ -71,7 +71,8 @@ final class InstalledResource: Sendable, Equatable {
     switch resource {
     case .file(let file): found = ("file", file.mode, file.owner, file.group, file.digest)
     case .binary(let binary): found = ("file", binary.mode, "root", "root", binary.digest)
-    case .directory(let folder): found = ("directory", folder.mode, folder.owner, folder.group, nil)
+    case .directory(let directory):
+      found = ("directory", directory.mode, directory.owner, directory.group, nil)
     default: return Observation(exists: true)
     }
     var attributes = [

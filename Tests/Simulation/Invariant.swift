@@ -76,7 +76,7 @@ package struct Violation: Sendable, Equatable, CustomStringConvertible {
   package var description: String { "broken: \(invariant.rawValue) (\(detail))" }
 }
 
-extension Play {
+extension SequenceRunner {
   mutating func violate(_ invariant: Invariant, _ detail: String) {
     result.violations.append(Violation(invariant: invariant, detail: detail))
   }

@@ -10,7 +10,7 @@ extension Simulation {
   /// With `isRollingOut`, the last `up` has changed the crashing Deployment, so every later one fails.
   package static func inMess(_ steps: [Step], isRollingOut: Bool) async -> Result {
     await inScratch { directory in
-      var tidy = Play(folder: "\(directory)/tidy")
+      var tidy = SequenceRunner(directory: "\(directory)/tidy")
       tidy.settings.hasApplications = true
       let all: Set<Role> = [.etcd, .controlPlane, .worker]
       let beginning: [Step] = [
@@ -44,7 +44,7 @@ extension Simulation {
   }
 }
 
-extension Play {
+extension SequenceRunner {
   fileprivate var infrastructure: [String] {
     get async {
       let hosts = await world.hosts.values.flatMap { host in

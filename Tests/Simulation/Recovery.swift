@@ -18,7 +18,7 @@ import Foundation
 
 extension Simulation {
   /// Returns a sequence in which a cluster with a past loses its state directory.
-  package static func lostFolder(seed: UInt64) -> [Step] {
+  package static func lostDirectory(seed: UInt64) -> [Step] {
     var generator = SeededGenerator(seed: seed)
     func oneOf(_ choices: [Step]...) -> [Step] { choices.randomElement(using: &generator) ?? [] }
     func run(_ command: Command) -> Step { .run(command, killedAfter: nil) }
@@ -41,17 +41,21 @@ extension Simulation {
     steps += oneOf([], [], [.pass(days: 400)], [.pass(days: 1200)])
     steps += oneOf([], [.powerOff("e")], isSingle ? [] : [.powerOff("a")])
     steps += [
-      .loseFolder, .up, .run(.recover, killedAfter: .random(in: 0...30, using: &generator)),
+      .loseDirectory, .up, .run(.recover, killedAfter: .random(in: 0...30, using: &generator)),
     ]
-    return steps + oneOf([], [.up], [run(.renew)], [.loseFolder]) + [.succeeds(.recover)]
+    return steps + oneOf([], [.up], [run(.renew)], [.loseDirectory]) + [.succeeds(.recover)]
   }
 }
 
-extension Play {
-  mutating func loseFolder() async {
+extension SequenceRunner {
+  mutating func loseDirectory() async {
     lostAuthorities.formUnion(owner.credentials.present.authorities.values.flatMap(\.all))
     strangers += 1
-    owner = SimulatedOperator(world: world, folder: "\(folder)/heir-\(strangers)", clock: clock)
+    owner = SimulatedOperator(
+      world: world,
+      directory: "\(directory)/heir-\(strangers)",
+      clock: clock
+    )
     last = nil
   }
 
@@ -99,7 +103,7 @@ extension SimulatedCredentials.State {
 }
 
 extension SimulatedCredentials {
-  func takeOver(_ found: SurvivingKeys) throws {
+  func takeOver(_ found: RecoveredKeys) throws {
     let numbers = found.tokenKey.revealText().split { !$0.isNumber }.compactMap { Int($0) }
     try change { state in
       (state.identity, state.tokens) = (numbers[0], Authority(present: numbers[1]))
@@ -111,7 +115,7 @@ extension SimulatedCredentials {
         for authority in all { state.ends[authority.signers[0]] = authority.expiry }
       }
     }
-    for path in [folder, folder + "/authorities"] { mkdir(path, 0o700) }
+    for path in [directory, directory + "/authorities"] { mkdir(path, 0o700) }
   }
 
   func removeBorrowedLeaves() throws { try change { $0.borrowed = [:] } }

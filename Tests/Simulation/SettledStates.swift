@@ -17,7 +17,7 @@ final class SettledStates: Sendable {
   private let seen = Mutex<[State]>([])
 
   /// Remembers the state of `play`; returns whether `up` still has to run in it.
-  func isNew(_ play: Play, _ cluster: ClusterSpec) async -> Bool {
+  func isNew(_ play: SequenceRunner, _ cluster: ClusterSpec) async -> Bool {
     // The end of a sequence reads the warnings of the last run.
     guard await play.world.leftBehind.isEmpty else { return true }
     let state = State(

@@ -19,7 +19,7 @@ struct SimulatedAccess: HostAccess, Transport {
   /// Returns the name of the machine in the world; with a `login`, the request takes time.
   private func machine(after duration: Duration = .milliseconds(50)) async throws -> String {
     guard let login else { return host }
-    try await Lane.current?.sleep(exactly: duration)
+    try await SerialScheduler.current?.sleep(exactly: duration)
     return try await world.logIn(to: login)
   }
 

@@ -66,7 +66,7 @@ final class SimulatedCredentials: CredentialStore {
     }
   }
 
-  let folder: String
+  let directory: String
   private let clock: SimulatedClock
   private let state: Mutex<State>
   /// The keys in the operator's backup.
@@ -74,8 +74,8 @@ final class SimulatedCredentials: CredentialStore {
 
   private static let authorityLifetime = 3 * 8760
 
-  init(folder: String, clock: SimulatedClock, state: State, backup: State? = nil) {
-    self.folder = folder
+  init(directory: String, clock: SimulatedClock, state: State, backup: State? = nil) {
+    self.directory = directory
     self.backup = backup
     self.clock = clock
     self.state = Mutex(state)
@@ -84,7 +84,7 @@ final class SimulatedCredentials: CredentialStore {
   var present: State { state.withLock { $0 } }
 
   func change(_ body: (inout State) -> Void) throws {
-    try Fuse.pass()
+    try CrashInjector.pass()
     state.withLock { body(&$0) }
   }
 
@@ -139,8 +139,8 @@ final class SimulatedCredentials: CredentialStore {
 
   func save(_ outcome: PKIOutcome) throws {
     guard !outcome.changes.isEmpty else { return }
-    try Fuse.pass()
-    for path in [folder, folder + "/authorities"] { mkdir(path, 0o700) }
+    try CrashInjector.pass()
+    for path in [directory, directory + "/authorities"] { mkdir(path, 0o700) }
     let now = clock.hour
     state.withLock { state in
       if state.authorities.isEmpty {
@@ -265,15 +265,15 @@ final class SimulatedCredentials: CredentialStore {
     [present, withBackup ? backup : nil].compactMap(\.self).flatMap { $0.keys + $0.retiredKeys }
   }
 
-  func heldKeys(withBackup folder: String?) -> HeldKeys? {
-    guard folder == nil || backup?.identity == present.identity else { return nil }
+  func heldKeys(withBackup directory: String?) -> AvailableKeys? {
+    guard directory == nil || backup?.identity == present.identity else { return nil }
     let active = Set(present.keys.map { "key\($0)" })
-    let all = Set(allKeys(withBackup: folder != nil).map { "key\($0)" })
-    return HeldKeys(active: active, retired: all.subtracting(active))
+    let all = Set(allKeys(withBackup: directory != nil).map { "key\($0)" })
+    return AvailableKeys(active: active, retired: all.subtracting(active))
   }
 
-  func recallEncryptionKeys(named names: Set<String>, withBackup folder: String?) throws {
-    let keys = allKeys(withBackup: folder != nil).filter { names.contains("key\($0)") }
+  func recallEncryptionKeys(named names: Set<String>, withBackup directory: String?) throws {
+    let keys = allKeys(withBackup: directory != nil).filter { names.contains("key\($0)") }
     try change { $0.keys = Set($0.keys + keys).sorted() }
   }
 

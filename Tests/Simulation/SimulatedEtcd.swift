@@ -68,9 +68,9 @@ struct SimulatedEtcd: Equatable {
   var majority: Int { voters.count / 2 + 1 }
 
   /// The members of each cluster have IDs of their own, as with etcd's hashes of address and token.
-  init(founding: String, token: String, number: Int) {
+  init(bootstrapping: String, token: String, number: Int) {
     let base = number * 100
-    members = founding.split(separator: ",").enumerated().map { index, pair in
+    members = bootstrapping.split(separator: ",").enumerated().map { index, pair in
       let parts = pair.split(separator: "=", maxSplits: 1).map(String.init)
       return Member(id: base + index + 1, name: parts[0], peerURL: parts[1], isLearner: false)
     }
@@ -80,7 +80,7 @@ struct SimulatedEtcd: Equatable {
 
   /// Returns a cluster of one new member with the same data.
   func restored(name: String, url: String, token: String, number: Int) -> Self {
-    var etcd = Self(founding: "\(name)=\(url)", token: token, number: number)
+    var etcd = Self(bootstrapping: "\(name)=\(url)", token: token, number: number)
     etcd.started = [etcd.lastID]
     etcd.acknowledged = acknowledged
     (etcd.objects, etcd.applied, etcd.pods, etcd.budget) = (objects, applied, pods, budget)

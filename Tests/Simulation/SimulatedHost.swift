@@ -16,7 +16,7 @@ struct SimulatedHost: Equatable {
     /// In the order of installation.
     var manifest: [InstalledResource] = []
     var resources: [ResourceID: InstalledResource] = [:]
-    var stamps: [ResourceID: String] = [:]
+    var configHashes: [ResourceID: String] = [:]
     /// The data of the etcd member.
     var member: SimulatedEtcd.Data?
     /// The data that a restore has moved out of the way.
@@ -24,7 +24,7 @@ struct SimulatedHost: Equatable {
     /// All data that restores have ever moved there.
     var replaced: [SimulatedEtcd.Data] = []
     /// By cluster ID.
-    var proofs: [String: World.Proof] = [:]
+    var validations: [String: World.Validation] = [:]
     var undo: World.Undo?
     /// Whether etcd starts at boot.
     var startsEtcd = true
@@ -52,8 +52,8 @@ struct SimulatedHost: Equatable {
   }
 
   private static let ports = [
-    ListeningPort(port: 6443, program: "kube-apiserver"),
-    ListeningPort(port: 2379, program: "etcd"), ListeningPort(port: 10250, program: "kubelet"),
+    ListeningPort(port: 6443, binary: "kube-apiserver"),
+    ListeningPort(port: 2379, binary: "etcd"), ListeningPort(port: 10250, binary: "kubelet"),
   ]
 
   let name: String
@@ -131,7 +131,7 @@ struct SimulatedHost: Equatable {
         + (disk.aside == nil ? [] : [EtcdRestore.aside])
         + (file("/etc/etcd/founded") == nil ? [] : ["/etc/etcd/founded"]),
       freeMiB: isFull ? 10 : 20480,
-      listening: Self.ports.filter { runs($0.program) },
+      listening: Self.ports.filter { runs($0.binary) },
       containerdVersion: "1.7.24",
       manifestCluster: disk.cluster
     )
@@ -162,7 +162,7 @@ struct SimulatedHost: Equatable {
       var attributes = ["active": isActive ? "active" : "inactive"]
       let isEnabled = unit.name != "etcd.service" || disk.startsEtcd
       attributes["enabled"] = isEnabled ? "enabled" : "disabled"
-      attributes["stamp"] = disk.stamps[unit.id]
+      attributes["stamp"] = disk.configHashes[unit.id]
       return Observation(exists: true, attributes: attributes)
     }
     guard let installed = disk.resources[resource.id] else { return Observation(exists: false) }

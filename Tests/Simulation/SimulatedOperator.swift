@@ -22,7 +22,7 @@ import Foundation
 
 /// An unpacked backup, because the simulation encrypts nothing.
 struct SimulatedBackup {
-  let folder: String
+  let directory: String
   let credentials: SimulatedCredentials.State
   /// The writes that it has.
   let marks: Set<Int>
@@ -56,12 +56,12 @@ struct SimulatedOperator {
   let credentials: SimulatedCredentials
   let state: StateDirectory
   private let records: SimulatedRecords
-  private let folder: String
+  private let directory: String
   let backup: SimulatedBackup?
 
   init(
     world: World,
-    folder: String,
+    directory: String,
     clock: SimulatedClock,
     credentials: SimulatedCredentials.State = SimulatedCredentials.State(),
     records: SimulatedRecords.Records = SimulatedRecords.Records(),
@@ -69,14 +69,14 @@ struct SimulatedOperator {
   ) {
     self.world = world
     self.backup = backup
-    self.folder = folder
-    try? FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-    var state = StateDirectory(besideSpec: "\(folder)/cluster.yaml", cluster: "simulated")
+    self.directory = directory
+    try? FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+    var state = StateDirectory(besideSpec: "\(directory)/cluster.yaml", cluster: "simulated")
     self.records = SimulatedRecords(records)
     if Simulation.keepsRecordsInMemory { state.records = self.records }
     self.state = state
     self.credentials = SimulatedCredentials(
-      folder: state.pki,
+      directory: state.pki,
       clock: clock,
       state: credentials,
       backup: backup?.credentials
@@ -87,10 +87,10 @@ struct SimulatedOperator {
   func copy(in other: String, with world: World, _ clock: SimulatedClock) -> Self {
     let parent = String(other[..<(other.lastIndex(of: "/") ?? other.endIndex)])
     try? FileManager.default.createDirectory(atPath: parent, withIntermediateDirectories: true)
-    try? FileManager.default.copyItem(atPath: folder, toPath: other)
+    try? FileManager.default.copyItem(atPath: directory, toPath: other)
     return Self(
       world: world,
-      folder: other,
+      directory: other,
       clock: clock,
       credentials: credentials.present,
       records: records.present,
@@ -100,21 +100,21 @@ struct SimulatedOperator {
 
   /// Returns the same person with the backup that `backUp` has just made.
   func keepingBackup(with marks: Set<Int>, _ clock: SimulatedClock) -> Self {
-    let kept = "\(folder)-backup-\(marks.count)"
+    let kept = "\(directory)-backup-\(marks.count)"
     try? FileManager.default.removeItem(atPath: kept)
     try? FileManager.default.moveItem(atPath: newBackup, toPath: kept)
     let present = credentials.present
     return Self(
       world: world,
-      folder: folder,
+      directory: directory,
       clock: clock,
       credentials: present,
       records: records.present,
-      backup: SimulatedBackup(folder: kept, credentials: present, marks: marks)
+      backup: SimulatedBackup(directory: kept, credentials: present, marks: marks)
     )
   }
 
-  private var newBackup: String { "\(folder)-backup" }
+  private var newBackup: String { "\(directory)-backup" }
 
   private func backUp(_ session: ClusterSession) async throws {
     try? FileManager.default.removeItem(atPath: newBackup)
@@ -139,9 +139,9 @@ struct SimulatedOperator {
 
   /// A restore moves files out of the directory with the unpacked backup.
   private func unpacked() throws -> String {
-    let copy = "\(folder)-unpacked"
+    let copy = "\(directory)-unpacked"
     try? FileManager.default.removeItem(atPath: copy)
-    try FileManager.default.copyItem(atPath: backup?.folder ?? "", toPath: copy)
+    try FileManager.default.copyItem(atPath: backup?.directory ?? "", toPath: copy)
     return copy
   }
 
@@ -150,12 +150,12 @@ struct SimulatedOperator {
   /// The state directory keeps `text` in place of the spec's text.
   /// - Returns: how it ended, whether there was no plan to agree to, and how much it did.
   func run(_ command: Command, _ cluster: ClusterSpec, text: String, _ review: Review? = nil) async
-    -> (Outcome, wroteNothing: Bool, Fuse.Extent)
+    -> (Outcome, wroteNothing: Bool, CrashInjector.Extent)
   {
     let hasAgreed = Atomic(false)
-    let fuse = await Fuse(killsBefore: world.faults.killsBeforeEffect)
+    let fuse = await CrashInjector(killsBefore: world.faults.killsBeforeEffect)
     let copies = await world.copies
-    let outcome = await Fuse.$current.withValue(fuse) {
+    let outcome = await CrashInjector.$current.withValue(fuse) {
       await attempt(command, cluster, text) { session in
         try await perform(command, session, review) { hasAgreed.store(true, ordering: .relaxed) }
       }
@@ -198,7 +198,7 @@ struct SimulatedOperator {
     var inputs = ReaderInputs(
       credentials: credentials,
       binaries: { cluster in
-        try SimulatedPrograms.binaries(
+        try SimulatedBinaries.binaries(
           cluster.kubernetes.version,
           etcd: Etcd.version(for: cluster),
           from: sources

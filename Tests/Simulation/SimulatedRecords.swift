@@ -25,7 +25,7 @@ final class SimulatedRecords: RecordStore {
     var record = read()
     try change(&record)
     guard record != read() else { return }
-    try Fuse.pass()
+    try CrashInjector.pass()
     records.withLock { $0.record = record }
   }
 

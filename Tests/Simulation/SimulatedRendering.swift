@@ -94,7 +94,7 @@ enum SimulatedRendering {
       podSubnet = context.podSubnets[context.host.name]
       binaries = context.binaries
       hasSnapshots = context.installed.contains(
-        ResourceID(kind: Directory.kind, name: EtcdSnapshots.folder)
+        ResourceID(kind: Directory.kind, name: EtcdSnapshots.directory)
       )
       initialCluster = context.etcdInitialCluster
       identity = context.etcdIdentity

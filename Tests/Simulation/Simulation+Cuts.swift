@@ -6,7 +6,7 @@ import Values
 
 /// How a run is cut off; the numbers count from 1.
 package enum Cut: Sendable, Equatable, CustomStringConvertible {
-  /// The operator is killed before this effect, as `Fuse` counts them.
+  /// The operator is killed before this effect, as `CrashInjector` counts them.
   case kill(before: Int)
   /// A host loses power in the middle of this change of hosts.
   case power(at: Int)
@@ -32,13 +32,13 @@ extension Simulation {
     followedBy after: [Step] = [],
     seed: UInt64? = nil
   ) async -> Outcome {
-    await inScratch { folder in
-      var play = Play(folder: "\(folder)/0")
+    await inScratch { directory in
+      var play = SequenceRunner(directory: "\(directory)/0")
       for step in before { await play.take(step) }
-      var whole = await play.copy(in: "\(folder)/whole")
+      var whole = await play.copy(in: "\(directory)/whole")
       whole.extent = nil
       await whole.take(operation)
-      let extent = whole.extent ?? Fuse.Extent()
+      let extent = whole.extent ?? CrashInjector.Extent()
       // For the hosts, a cut connection is a kill before the next effect.
       let cuts =
         (0..<extent.effects).map { Cut.kill(before: $0 + 1) }
@@ -46,7 +46,7 @@ extension Simulation {
       var outcome = Outcome()
       for cut in cuts where outcome.findings.isEmpty {
         let steps = [.cutOff(operation, cut)] + after
-        var next = await play.copy(in: "\(folder)/cut-\(outcome.count)")
+        var next = await play.copy(in: "\(directory)/cut-\(outcome.count)")
         for step in steps { await next.take(step) }
         await outcome.add(await next.end(), of: before + steps, seed: seed)
       }
@@ -56,29 +56,30 @@ extension Simulation {
 
   /// Kills `up` at each of its steps; returns how the next plans differ from the saved one.
   package static func surprises(resumingAfter before: [Step]) async -> [String] {
-    await inScratch { folder in
-      var play = Play(folder: "\(folder)/0")
+    await inScratch { directory in
+      var play = SequenceRunner(directory: "\(directory)/0")
       for step in before { await play.take(step) }
-      let (_, extent) = await plans(of: [.up], after: play, in: "\(folder)/whole")
+      let (_, extent) = await plans(of: [.up], after: play, in: "\(directory)/whole")
       // Like `plan --save`, this plans twice before anything is written.
       let twice = Array(repeating: Step.cutOff(.up, .kill(before: 1)), count: 2)
-      let (drafts, _) = await plans(of: twice, after: play, in: "\(folder)/drafts")
+      let (drafts, _) = await plans(of: twice, after: play, in: "\(directory)/drafts")
       guard drafts.count == 2 else { return ["there is no plan"] }
       let saved = SavedPlan(drafts[0], again: drafts[1], spec: Digest(of: ""))
       var lines: Set<String> = []
       for effect in 0..<(extent?.effects ?? 0) {
         let steps = [.cutOff(.up, .kill(before: effect + 1)), Step.up]
-        let (shown, _) = await plans(of: steps, after: play, in: "\(folder)/cut-\(effect)")
+        let (shown, _) = await plans(of: steps, after: play, in: "\(directory)/cut-\(effect)")
         lines.formUnion(shown.flatMap { saved.agreement.news(in: $0) })
       }
       return lines.sorted()
     }
   }
 
-  private static func plans(of steps: [Step], after play: Play, in folder: String) async
-    -> ([ClusterPlan], Fuse.Extent?)
+  private static func plans(of steps: [Step], after play: SequenceRunner, in directory: String)
+    async
+    -> ([ClusterPlan], CrashInjector.Extent?)
   {
-    var next = await play.copy(in: folder)
+    var next = await play.copy(in: directory)
     next.extent = nil
     let plans = Mutex<[ClusterPlan]>([])
     @Sendable func save(_ plan: ClusterPlan) {

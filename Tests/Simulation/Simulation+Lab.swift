@@ -21,7 +21,7 @@ extension Simulation {
       switch step {
       case .minor, .lifetime, .pass, .run, .restoreElsewhere, .move, .upWith, .cutOff: return []
       case .handOver, .edit, .firewalls, .pods, .localVolume, .savePlan, .succeeds: return []
-      case .sources, .machine, .loseFolder: return []
+      case .sources, .machine, .loseDirectory: return []
       case .powerOff(let host): return off.insert(host).inserted ? [step] : []
       case .powerOn, .replace:
         let booting = off.sorted().map { Step.powerOn($0) }

@@ -52,7 +52,7 @@ extension Simulation {
   }
 }
 
-extension Play {
+extension SequenceRunner {
   /// Runs a command that no fault excuses.
   mutating func require(_ command: Command, as step: Step) async {
     let outcome =

@@ -81,10 +81,10 @@ package enum Simulation {
   package static func explore(seed: UInt64) async -> Outcome {
     // Some seeds show that the files keep all that matters.
     await $keepsRecordsInMemory.withValue(!seed.isMultiple(of: 10)) {
-      var outcome = await inScratch { folder in
+      var outcome = await inScratch { directory in
         var generator = SeededGenerator(seed: seed)
-        var tree = Tree(seed: seed, folder: folder)
-        var play = Play(folder: "\(folder)/0")
+        var tree = Tree(seed: seed, directory: directory)
+        var play = SequenceRunner(directory: "\(directory)/0")
         let steps =
           tree.isInUse
           ? Step.beginningInUse(hosts, using: &generator) : Step.beginning(hosts, using: &generator)
@@ -92,7 +92,7 @@ package enum Simulation {
         await tree.grow(from: play, after: steps, rounds: 4, using: &generator)
         return tree.outcome
       }
-      for steps in [outage(seed: seed), lostFolder(seed: seed)] {
+      for steps in [outage(seed: seed), lostDirectory(seed: seed)] {
         await outcome.add(run(steps), of: steps, seed: seed)
       }
       guard !seed.isMultiple(of: 2) else { return outcome }
@@ -110,13 +110,13 @@ package enum Simulation {
   /// The sequences of a seed.
   private struct Tree {
     let seed: UInt64
-    let folder: String
+    let directory: String
     var outcome = Outcome()
 
     var isInUse: Bool { seed.isMultiple(of: 2) }
 
     mutating func grow(
-      from play: Play,
+      from play: SequenceRunner,
       after steps: [Step],
       rounds: Int,
       using generator: inout SeededGenerator
@@ -127,9 +127,9 @@ package enum Simulation {
         let round =
           isInUse ? Step.roundInUse(hosts, using: &generator) : Step.round(hosts, using: &generator)
         let count = outcome.count + 1
-        var next = isLast ? play : await play.copy(in: "\(folder)/\(count)")
+        var next = isLast ? play : await play.copy(in: "\(directory)/\(count)")
         for step in round { await next.take(step) }
-        let ending = rounds == 1 ? next : await next.copy(in: "\(folder)/\(count)-end")
+        let ending = rounds == 1 ? next : await next.copy(in: "\(directory)/\(count)-end")
         let result = await ending.end()
         await outcome.add(result, of: steps + round, seed: seed)
         guard result.violations.isEmpty else { continue }
@@ -159,8 +159,8 @@ package enum Simulation {
 
   /// Runs a sequence; afterwards all machines work, and `up` must come to an end.
   package static func run(_ steps: [Step]) async -> Result {
-    await inScratch { folder in
-      var play = Play(folder: folder)
+    await inScratch { directory in
+      var play = SequenceRunner(directory: directory)
       for step in steps { await play.take(step) }
       return await play.end()
     }
@@ -168,15 +168,15 @@ package enum Simulation {
 
   /// Runs `body` on a lane, with a directory that is in memory if possible: runs write many small files.
   static func inScratch<Value: Sendable>(
-    on lane: Lane = Lane(),
+    on lane: SerialScheduler = SerialScheduler(),
     _ body: @escaping @Sendable (String) async -> Value
   ) async -> Value {
     let base = access("/dev/shm", W_OK) == 0 ? "/dev/shm" : "/tmp"
-    let folder = "\(base)/kubewright-simulation-\(getpid())-\(UInt64.random(in: 0 ... .max))"
-    defer { try? FileManager.default.removeItem(atPath: folder) }
+    let directory = "\(base)/kubewright-simulation-\(getpid())-\(UInt64.random(in: 0 ... .max))"
+    defer { try? FileManager.default.removeItem(atPath: directory) }
     // Runs seal the spec's files with scrypt, which would take most of the time.
     return await Sensitive.$digestWork.withValue(8) {
-      await lane.run { await body(folder) }
+      await lane.run { await body(directory) }
     }
   }
 }

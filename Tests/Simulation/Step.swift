@@ -35,7 +35,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case localVolume(String)
   case sources(SimulatedSources)
   /// Only the spec is left of the operator's machine.
-  case loseFolder
+  case loseDirectory
 
   /// `plan --save`, for the command `upWithPlan`.
   case savePlan
@@ -53,7 +53,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   /// Somebody else runs `up` with the same spec and without the state directory.
   case upByStranger
   /// The spec has a mistake for this run, which would harm the node on this host.
-  case upWith(Mistake, String)
+  case upWith(UnsafeEdit, String)
 
   /// Runs another command; the operator may be killed after some changes of hosts.
   case run(Command, killedAfter: Int?)
@@ -99,7 +99,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
       "\(count) pods start" + (budget.map { ", of which \($0) may be unavailable" } ?? "")
     case .localVolume(let host): "\(host) gets a local volume"
     case .sources(let sources): "the sources \(sources.rawValue)"
-    case .loseFolder: "the state directory is lost"
+    case .loseDirectory: "the state directory is lost"
     case .savePlan: "plan --save"
     case .up: "up"
     case .upKilled(let count): "up, killed after \(count) changes of hosts"
@@ -240,7 +240,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
     case 14: return [.run(.dryRun(.restoreBackup), killedAfter: nil), restore(using: &generator)]
     case 15..<17:
       let host = Simulation.hosts.randomElement(using: &generator) ?? ""
-      return [.upWith(Mistake.allCases.randomElement(using: &generator) ?? .name, host), .up]
+      return [.upWith(UnsafeEdit.allCases.randomElement(using: &generator) ?? .name, host), .up]
     case 17: return [.upWithCutConnection(at: .random(in: 1...8, using: &generator))]
     case 18:
       let limit = Int.random(in: 0...6, using: &generator)

@@ -45,7 +45,7 @@ extension World {
     }
     let isDryRun =
       APIRequest.of(path)?.query["dryRun"] != nil || sent?["deleteOptions"]?["dryRun"] != nil
-    if method != "GET", !isDryRun { try Fuse.pass() }
+    if method != "GET", !isDryRun { try CrashInjector.pass() }
     return answerAPI(method, path, bare, sent, on: host)
   }
 

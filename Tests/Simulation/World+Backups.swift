@@ -16,13 +16,13 @@ import Foundation
 /// Each save and each restore comes after a write that can be found again, its mark.
 extension World {
   /// Where a host keeps its newest snapshot.
-  static let snapshotPath = "\(EtcdSnapshots.folder)/etcd.db"
+  static let snapshotPath = "\(EtcdSnapshots.directory)/etcd.db"
   private static let identityScript = EtcdDisk.script()
 
   /// Runs a script that reads releases, or saves or restores etcd; all others only explain errors.
   func run(_ script: String, on name: String) throws -> ScriptResult {
     guard let host = hosts[name] else { return Self.result(true) }
-    if script == EstablishedHost.installationScript {
+    if script == ImmutableHostSettings.installationScript {
       return ScriptResult(exitCode: 0, standardOutput: installation(on: host), standardError: "")
     }
     if script == Self.identityScript {
@@ -57,7 +57,7 @@ extension World {
   }
 
   func upload(_ file: String, to path: String, on name: String) throws {
-    try Fuse.pass()
+    try CrashInjector.pass()
     let bytes = (try? Data(contentsOf: URL(filePath: file))) ?? Data()
     let words = String(decoding: bytes.dropLast(32), as: UTF8.self).split(separator: " ")
     hosts[name]?.disk.snapshots[path] = words.last.flatMap { Int($0) }

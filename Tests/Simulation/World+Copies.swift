@@ -12,7 +12,7 @@ extension World {
 
     let content: Content
     let host: String
-    let folder: String
+    let directory: String
 
     /// Whether this copy makes up for `other`; new snapshots take the place of old ones.
     fileprivate func covers(_ other: Copy) -> Bool {
@@ -23,9 +23,9 @@ extension World {
     }
   }
 
-  private static let memberFolder = "/var/lib/etcd"
-  private static let dataFolders = [
-    memberFolder, EtcdSnapshots.folder, "/var/log/kubernetes/audit",
+  private static let memberDirectory = "/var/lib/etcd"
+  private static let dataDirectories = [
+    memberDirectory, EtcdSnapshots.directory, "/var/log/kubernetes/audit",
   ]
 
   /// A disk that is not mounted has no readable copy.
@@ -34,12 +34,12 @@ extension World {
     for (name, host) in hosts.sorted(by: { $0.key < $1.key }) {
       for data in [host.disk.member].compactMap(\.self) + host.disk.replaced {
         all.append(
-          Copy(content: .member(cluster: data.cluster), host: name, folder: Self.memberFolder)
+          Copy(content: .member(cluster: data.cluster), host: name, directory: Self.memberDirectory)
         )
       }
-      for (path, number) in host.disk.snapshots where path.hasPrefix(EtcdSnapshots.folder) {
+      for (path, number) in host.disk.snapshots where path.hasPrefix(EtcdSnapshots.directory) {
         all.append(
-          Copy(content: .snapshot(number: number), host: name, folder: EtcdSnapshots.folder)
+          Copy(content: .snapshot(number: number), host: name, directory: EtcdSnapshots.directory)
         )
       }
     }
@@ -47,10 +47,10 @@ extension World {
   }
 
   /// Compares the disks with those before a command, so it does not matter which script deletes.
-  func checkCopies(since former: [Copy]) {
+  func checkCopies(since previous: [Copy]) {
     let left = copies
-    for copy in former where !left.contains(where: { $0.covers(copy) }) {
-      if !expectation.allows(loss(of: copy.folder, on: copy.host)) {
+    for copy in previous where !left.contains(where: { $0.covers(copy) }) {
+      if !expectation.allows(loss(of: copy.directory, on: copy.host)) {
         violate(.lastCopyStays, "\(copy.content) on \(copy.host)")
       }
     }
@@ -58,18 +58,18 @@ extension World {
 
   /// Comes with the removal of any resource at `path`.
   func deleteData(in path: String, on name: String) {
-    guard Self.dataFolders.contains(path), let snapshots = hosts[name]?.disk.snapshots else {
+    guard Self.dataDirectories.contains(path), let snapshots = hosts[name]?.disk.snapshots else {
       return
     }
     witness(loss(of: path, on: name))
-    if path == Self.memberFolder {
+    if path == Self.memberDirectory {
       hosts[name]?.disk.replaced = []
       hosts[name]?.disk.aside = nil
     }
     hosts[name]?.disk.snapshots = snapshots.filter { !$0.key.hasPrefix(path + "/") }
   }
 
-  private func loss(of folder: String, on name: String) -> Happening {
-    .lost(expectation.allows(.wiped(name)) ? name : "\(name):\(folder)")
+  private func loss(of directory: String, on name: String) -> RecordedEffect {
+    .lost(expectation.allows(.wiped(name)) ? name : "\(name):\(directory)")
   }
 }

@@ -138,7 +138,7 @@ extension World {
     // etcd exits unless the initial cluster has its name with exactly its address.
     let own = initial.split(separator: ",").filter { $0.hasPrefix("\(name)=") }
     guard own == ["\(name)=\(url)"] else { return false }
-    let new = SimulatedEtcd(founding: initial, token: token, number: etcds.count)
+    let new = SimulatedEtcd(bootstrapping: initial, token: token, number: etcds.count)
     let cluster = etcds.indices.last { index in
       let etcd = etcds[index]
       guard !isNew else {
@@ -201,7 +201,7 @@ extension World {
     switch path {
     case "/health": return ["health": .string(isHealthy ? "true" : "false")]
     case "/version":
-      let version = SimulatedPrograms.version(of: host.binary("etcd"))
+      let version = SimulatedBinaries.version(of: host.binary("etcd"))
       return ["etcdserver": .string(version.map { String($0.description.dropFirst()) } ?? "")]
     case "/v3/cluster/member/list":
       return ["members": .array(etcds[cluster].members.map(\.json))]
@@ -211,7 +211,7 @@ extension World {
     default: break
     }
     guard isHealthy else { return Self.refusal("etcdserver: request timed out") }
-    if path.hasPrefix("/v3/cluster/") { try Fuse.pass() }
+    if path.hasPrefix("/v3/cluster/") { try CrashInjector.pass() }
     let id = body?["ID"]?.string.flatMap(Int.init)
     switch path {
     case "/v3/kv/range": return secret(body?["key"]?.string ?? "", in: cluster)

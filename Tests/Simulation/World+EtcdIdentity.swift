@@ -36,8 +36,8 @@ extension World {
   /// No member of a replaced cluster starts, if its host has any way to know of the restore: it
   /// took part, or it reaches a member of the successor on a host that it knows.
   func checkNoSecondCluster(startingWith data: SimulatedEtcd.Data, on host: SimulatedHost) {
-    let former = etcds[data.cluster]
-    guard former.isReplaced else { return }
+    let previous = etcds[data.cluster]
+    guard previous.isReplaced else { return }
     let peers = host.etcdSetting("peer")
     let canAsk = serving(beside: host).contains { peer, cluster in
       peers.contains("https://\(peer.address):2379")

@@ -10,9 +10,9 @@ import Foundation
 
 /// How the API stores objects, and what controllers do with them.
 extension World {
-  typealias Answer = (status: Int, body: JSONValue)
+  typealias Response = (status: Int, body: JSONValue)
 
-  static func refusal(_ status: Int, _ reason: String, _ message: String) -> Answer {
+  static func refusal(_ status: Int, _ reason: String, _ message: String) -> Response {
     (status, ["kind": "Status", "reason": .string(reason), "message": .string(message)])
   }
 
@@ -45,7 +45,7 @@ extension World {
     _ sent: JSONValue,
     in store: Int,
     on host: SimulatedHost
-  ) -> Answer {
+  ) -> Response {
     let name = request.name ?? sent["metadata"]?["name"]?.string ?? ""
     let path = method == "POST" ? "\(bare)/\(name)" : bare
     let present = etcds[store].objects[path]
@@ -60,8 +60,8 @@ extension World {
     if method == "POST", present != nil { return Self.refusal(409, "AlreadyExists", "it exists") }
     if method != "POST", !isApply, present == nil { return Self.notFound }
     var object = present ?? Self.newObject(request, at: path)
-    if isApply, let former = etcds[store].applied[path], former != sent {
-      object = object.merging(Self.removals(from: former, to: sent))
+    if isApply, let previous = etcds[store].applied[path], previous != sent {
+      object = object.merging(Self.removals(from: previous, to: sent))
     }
     object = Self.encodingStrings(method == "PUT" ? sent : object.merging(sent))
     if request.kind.name == "Job", let present, present["spec"] != object["spec"] {
@@ -101,7 +101,7 @@ extension World {
   }
 
   /// Deletes an object, with all that it owns or contains.
-  func delete(_ path: String, in store: Int, isCollected: Bool = false) -> Answer {
+  func delete(_ path: String, in store: Int, isCollected: Bool = false) -> Response {
     checkPassword(at: path, nil, in: store)
     guard let object = etcds[store].objects.removeValue(forKey: path),
       let request = APIRequest.of(path), let name = request.name
@@ -176,9 +176,9 @@ extension World {
   ]
 
   /// Returns the merge patch that removes the fields which a manager no longer applies.
-  private static func removals(from former: JSONValue, to next: JSONValue?) -> JSONValue {
+  private static func removals(from previous: JSONValue, to next: JSONValue?) -> JSONValue {
     .ordered(
-      former.entries.compactMap { key, value in
+      previous.entries.compactMap { key, value in
         if value.members != nil { return (key, removals(from: value, to: next?[key])) }
         return next?[key] == nil ? (key, .null) : nil
       }

@@ -10,13 +10,13 @@ extension World {
   /// A restore may bring back any release. An API server that never started has written nothing.
   func checkRelease(of binary: Binary, on name: String) {
     guard binary.path.hasSuffix("/kube-apiserver"), etcds.count == 1,
-      let new = SimulatedPrograms.version(of: binary.digest)?.minor.minor
+      let new = SimulatedBinaries.version(of: binary.digest)?.minor.minor
     else { return }
     let seen = hosts.values.filter { specHosts.contains($0.name) && $0.isUp && !$0.isFull }
     let minors = seen.flatMap { host in
-      ["kube-apiserver", "kubelet"].compactMap { program in
-        version(of: program, on: host).map {
-          (minor: $0.minor.minor, isUsed: program == "kubelet" || host.runs(program))
+      ["kube-apiserver", "kubelet"].compactMap { component in
+        version(of: component, on: host).map {
+          (minor: $0.minor.minor, isUsed: component == "kubelet" || host.runs(component))
         }
       }
     }

@@ -8,7 +8,7 @@ import Values
 
 /// What the scripts of a restore do.
 extension World {
-  struct Proof: Equatable {
+  struct Validation: Equatable {
     let report: String
     /// nil after the switch.
     var data: SimulatedEtcd?
@@ -17,7 +17,7 @@ extension World {
   struct Undo: Equatable {
     let stamp: String
     let units: [ResourceID]
-    let stamps: [ResourceID: String]
+    let configHashes: [ResourceID: String]
     /// By path; empty if there was nothing.
     var files: [String: [InstalledResource]] = [:]
     var member: SimulatedEtcd.Data?
@@ -34,7 +34,7 @@ extension World {
     if script == EtcdRestore.end {
       try count(name)
       hosts[name]?.disk.aside = nil
-      hosts[name]?.disk.proofs = [:]
+      hosts[name]?.disk.validations = [:]
       hosts[name]?.disk.undo = nil
       return ScriptResult(exitCode: 0, standardOutput: "", standardError: "")
     }
@@ -45,11 +45,11 @@ extension World {
     let pairs = words(script.utf8.prefix { $0 != 10 }).map { word in
       (String(word.prefix { $0 != "=" }), String(word.drop { $0 != "=" }.dropFirst()))
     }
-    if [.switch, .undo].contains(work) { try count(name) } else { try Fuse.pass() }
+    if [.switch, .undo].contains(work) { try count(name) } else { try CrashInjector.pass() }
     let output = run(work, Array(call.dropFirst()), Dictionary(pairs) { $1 }, on: name)
     if [.switch, .undo].contains(work) { try cutPowerIfDue(of: name) }
     return ScriptResult(
-      exitCode: output != nil ? 0 : work == .prove ? EtcdRestore.missingExitCode : 1,
+      exitCode: output != nil ? 0 : work == .validate ? EtcdRestore.missingExitCode : 1,
       standardOutput: output ?? "",
       standardError: ""
     )
@@ -67,23 +67,23 @@ extension World {
     let isRestored = disk.member.map { etcds[$0.cluster].id } == id
     switch work {
     case .report:
-      if let proof = disk.proofs[id], isRestored || proof.data != nil {
-        return proof.report
+      if let validation = disk.validations[id], isRestored || validation.data != nil {
+        return validation.report
       }
     case .begin, .discard:
-      hosts[name]?.disk.proofs = disk.proofs.filter {
+      hosts[name]?.disk.validations = disk.validations.filter {
         work == .begin ? $0.key == arguments[1] : $0.key != id
       }
       hosts[name]?.disk.snapshots[EtcdRestore.uploads(for: id)[0]] = nil
       return EtcdRestore.uploads(for: id)[0] + "\n"
-    case .prove: return prove(arguments.first, as: id, stamp, on: name)
+    case .validate: return validate(arguments.first, as: id, stamp, on: name)
     case .room: if hosts[name]?.isFull == true { return nil }
     case .keep: keep(arguments, stamp: stamp, on: name)
     case .stop: stop(Self.stoppedServices[2...], on: name)
     case .close: stop(Self.stoppedServices[1...], on: name)
     case .refresh where !isRestored:
       stop(["etcd"], on: name)
-      return prove(nil, as: id, stamp, on: name)
+      return validate(nil, as: id, stamp, on: name)
     case .refresh: break
     case .switch:
       stop(Self.stoppedServices[...], on: name)
@@ -91,7 +91,7 @@ extension World {
       guard !isRestored else { break }
       setAside(on: name, stamp: stamp)
       guard !arguments.isEmpty else { break }
-      guard let data = disk.proofs[id]?.data else { return nil }
+      guard let data = disk.validations[id]?.data else { return nil }
       var etcd = data.restored(
         name: name,
         url: settings["url"] ?? "",
@@ -99,7 +99,7 @@ extension World {
         number: etcds.count
       )
       etcd.stamp = stamp
-      hosts[name]?.disk.proofs[id]?.data = nil
+      hosts[name]?.disk.validations[id]?.data = nil
       hosts[name]?.disk.member =
         SimulatedEtcd.Data(
           cluster: etcds.count,
@@ -121,12 +121,12 @@ extension World {
 
   func ownData(on name: String, stoppedAt stamp: String?) -> SimulatedEtcd.Data? {
     guard let disk = hosts[name]?.disk else { return nil }
-    let isFormer =
+    let isPrevious =
       disk.undo?.stamp == stamp && disk.member.map { etcds[$0.cluster].stamp == stamp } != false
-    return (isFormer ? disk.undo?.member : nil) ?? disk.member ?? disk.aside
+    return (isPrevious ? disk.undo?.member : nil) ?? disk.member ?? disk.aside
   }
 
-  private func prove(_ snapshot: String?, as id: String, _ stamp: String, on name: String)
+  private func validate(_ snapshot: String?, as id: String, _ stamp: String, on name: String)
     -> String?
   {
     guard let disk = hosts[name]?.disk else { return nil }
@@ -141,7 +141,7 @@ extension World {
     }
     let report = etcd.secrets.values.sorted().map { "key \($0)\n" }.joined() + "objects 1\n"
     hosts[name]?.disk.snapshots[EtcdRestore.uploads(for: id)[0]] = nil
-    hosts[name]?.disk.proofs[id] = Proof(report: report, data: etcd)
+    hosts[name]?.disk.validations[id] = Validation(report: report, data: etcd)
     return report
   }
 
@@ -150,7 +150,7 @@ extension World {
     let units = disk.manifest.map(\.id).filter {
       $0.kind == "unit" && ($0.name != "etcd.service" || disk.startsEtcd)
     }
-    var undo = Undo(stamp: stamp, units: units, stamps: disk.stamps)
+    var undo = Undo(stamp: stamp, units: units, configHashes: disk.configHashes)
     if let begun = disk.undo, begun.stamp == stamp { undo = begun }
     for path in paths where undo.files[path] == nil {
       undo.files[path] = disk.resources.values.filter { $0.id.name == path }
@@ -174,8 +174,8 @@ extension World {
   private func putBack(_ undo: Undo, on name: String) {
     stop(Self.stoppedServices[...], on: name)
     for index in etcds.indices where etcds[index].stamp == undo.stamp {
-      for former in etcds[index].predecessors where etcds[former].stamp != undo.stamp {
-        etcds[former].isReplaced = false
+      for previous in etcds[index].predecessors where etcds[previous].stamp != undo.stamp {
+        etcds[previous].isReplaced = false
       }
       (etcds[index].isReplaced, etcds[index].tookOver) = (true, [:])
       if hosts[name]?.disk.member?.cluster == index { setAside(on: name, stamp: undo.stamp) }
@@ -191,7 +191,7 @@ extension World {
         && (id.name != "kube-apiserver.service" || undo.units.contains(id))
     }
     for file in undo.files.values.joined() { disk.resources[file.id] = file }
-    disk.stamps.merge(undo.stamps) { $1 }
+    disk.configHashes.merge(undo.configHashes) { $1 }
     if !undo.units.contains(where: { $0.name == "etcd.service" }) { disk.startsEtcd = false }
     disk.undo?.isStopped = false
     hosts[name]?.disk = disk

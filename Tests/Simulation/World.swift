@@ -150,7 +150,7 @@ actor World {
 
   /// Counts a change of a host, which may be the last one.
   func count(_ name: String) throws {
-    try Fuse.pass(changesHost: true)
+    try CrashInjector.pass(changesHost: true)
     changes += 1
     if let limit = faults.killsAfter, changes > limit { throw CancellationError() }
     if let other = faults.failingWorkers[changes], other != name,
@@ -178,7 +178,9 @@ actor World {
       request.desired.map { ($0.id, $0) },
       uniquingKeysWith: { first, _ in first }
     )
-    for (unit, stamp) in request.interimStamps { hosts[name]?.disk.stamps[unit] = stamp }
+    for (unit, configHash) in request.interimConfigHashes {
+      hosts[name]?.disk.configHashes[unit] = configHash
+    }
     for (index, change) in request.changes.enumerated() {
       if faults.cutsPowerAt == changes, index == request.changes.count / 2 {
         interrupted.insert(name)
@@ -215,7 +217,7 @@ actor World {
       hosts[name]?.disk.member = nil
     }
     hosts[name]?.disk.resources[id] = nil
-    hosts[name]?.disk.stamps[id] = nil
+    hosts[name]?.disk.configHashes[id] = nil
     hosts[name]?.disk.manifest.removeAll { $0.id == id }
     return true
   }
@@ -243,7 +245,7 @@ actor World {
     hosts[name]?.services[service] = nil
     if service == "etcd" { hosts[name]?.disk.startsEtcd = true }
     guard start(service, on: name) else { return false }
-    hosts[name]?.disk.stamps[unit.id] = SimulatedStamp.of(unit, in: request.desired)
+    hosts[name]?.disk.configHashes[unit.id] = SimulatedConfigHash.of(unit, in: request.desired)
     return true
   }
 
@@ -285,7 +287,7 @@ actor World {
   }
 
   func version(of service: String, on host: SimulatedHost) -> KubernetesVersion? {
-    SimulatedPrograms.version(of: host.binary(service))
+    SimulatedBinaries.version(of: host.binary(service))
   }
 
   /// Whether the node of a host is Ready.

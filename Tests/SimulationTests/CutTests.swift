@@ -53,10 +53,10 @@ import Testing
       run(.revoke(["d"])),
       after: [.succeeds(.revoke(["d"]))]
     ),
-    Case("a recovery", one + [.loseFolder], run(.recover)),
+    Case("a recovery", one + [.loseDirectory], run(.recover)),
     Case(
       "a recovery with expired certificates and a dead member",
-      three + [.pass(days: 400), .powerOff("a"), .loseFolder],
+      three + [.pass(days: 400), .powerOff("a"), .loseDirectory],
       run(.recover),
       after: [.succeeds(.recover)]
     ),

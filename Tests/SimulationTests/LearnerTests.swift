@@ -20,7 +20,7 @@ import Testing
     #expect(result.violations.isEmpty && result.log[2].contains("applied"), "\(result)")
   }
 
-  @Test func theFormerDataOfALearnerReturnsWhileAllOthersLeave() async {
+  @Test func thePreviousDataOfALearnerReturnsWhileAllOthersLeave() async {
     let result = await Simulation.run(
       Self.three + [.unmount("c"), .roles("a", []), .upKilled(after: 2), .roles("b", [.worker])]
     )

@@ -14,7 +14,7 @@ import Testing
   private static let recover = Step.run(.recover, killedAfter: nil)
 
   @Test(arguments: UInt64(1)...3) func aClusterWithAPastComesBack(seed: UInt64) async {
-    let steps = Simulation.lostFolder(seed: seed)
+    let steps = Simulation.lostDirectory(seed: seed)
     let result = await Simulation.run(steps)
     #expect(result.violations.isEmpty, "\(result.violations) \(steps) \(result.log)")
   }
@@ -28,48 +28,52 @@ import Testing
     ([.roles("d", []), recover], "would lose API access", [.roles("d", [.worker])]),
     ([.powerOff("a"), .powerOff("b"), recover], "cannot reach etcd's quorum", [.powerOn("a")]),
     ([.run(.recover, killedAfter: 2), .up], "is unfinished", []),
-    ([recover, .loseFolder, .run(.replaceTokenKey, killedAfter: nil)], "state pull", []),
+    ([recover, .loseDirectory, .run(.replaceTokenKey, killedAfter: nil)], "state pull", []),
     (
       [.powerOff("a"), .powerOff("b"), .roles("a", []), .roles("b", []), recover], "etcd on c",
       [.replace("a"), .replace("b"), .run(.restoreFrom("c", snapshot: false), killedAfter: nil)]
     ),
   ]
 
-  @Test(arguments: refusals) func eachRefusalHasAWayOut(steps: [Step], error: String, way: [Step])
+  @Test(arguments: refusals) func eachRefusalHasAWorkaround(
+    steps: [Step],
+    error: String,
+    way: [Step]
+  )
     async
   {
     let result = await Simulation.run(
-      Self.cluster + [.loseFolder] + steps + way + [.succeeds(.recover)]
+      Self.cluster + [.loseDirectory] + steps + way + [.succeeds(.recover)]
     )
     #expect(result.violations.isEmpty, "\(result)")
     #expect(result.log[steps.count(where: \.runsUp)].contains(error), "\(result.log)")
   }
 
   @Test func oneConsentCoversTheCommandBetweenHosts() async {
-    let steps: [Step] = [.edit(.command(revision: 1)), .up, .loseFolder, .succeeds(.recover)]
+    let steps: [Step] = [.edit(.command(revision: 1)), .up, .loseDirectory, .succeeds(.recover)]
     let result = await Simulation.run(Self.cluster + steps)
     #expect(result.violations.isEmpty, "\(result)")
   }
 
-  @Test(arguments: 1...4) func aBegunRecoveryMayLoseItsFolderToo(changes: Int) async {
+  @Test(arguments: 1...4) func aBegunRecoveryMayLoseItsDirectoryToo(changes: Int) async {
     let steps: [Step] = [
-      .pass(days: 400), .loseFolder, .run(.recover, killedAfter: changes), .loseFolder,
+      .pass(days: 400), .loseDirectory, .run(.recover, killedAfter: changes), .loseDirectory,
       .succeeds(.recover),
     ]
     let result = await Simulation.run(Self.cluster + steps)
     #expect(result.violations.isEmpty, "\(result)")
   }
 
-  @Test(arguments: [[], [Step.loseFolder]])
+  @Test(arguments: [[], [Step.loseDirectory]])
   func aRecoveryWithExpiredCAsContinues(between: [Step]) async {
-    let start: [Step] = [.pass(days: 1200), .loseFolder, .run(.recover, killedAfter: 4)]
+    let start: [Step] = [.pass(days: 1200), .loseDirectory, .run(.recover, killedAfter: 4)]
     let result = await Simulation.run(Self.cluster + start + between + [.succeeds(.recover)])
     #expect(result.violations.isEmpty, "\(result)")
   }
 
   @Test func controlPlanesMustAgree() async {
     let rotation = Step.run(.replaceSecretsKey, killedAfter: 1)
-    let result = await Simulation.run(Self.cluster + [rotation, .loseFolder, Self.recover])
+    let result = await Simulation.run(Self.cluster + [rotation, .loseDirectory, Self.recover])
     #expect(result.log[2].contains("a and b disagree about"), "\(result.log)")
   }
 }

@@ -15,7 +15,7 @@ package enum Command {
 
   /// A program that a test needs and this machine lacks: scripts/test installs what tests need.
   package struct Missing: Error {
-    package let program: String
+    package let binary: String
   }
 
   /// Runs `words` with `input` as standard input.
@@ -30,7 +30,7 @@ package enum Command {
   @discardableResult
   package static func run(_ words: [String], input: String = "") async throws -> Result {
     let result = try await Subprocess.run(
-      .path(ForSubprocess.path(try path(of: words.first ?? ""))),
+      .path(SubprocessBridge.path(try path(of: words.first ?? ""))),
       arguments: Arguments(Array(words.dropFirst())),
       input: .string(input),
       output: .string(limit: 64 << 20),
@@ -46,13 +46,13 @@ package enum Command {
 
   /// Where a program is: in $PATH, or in the directories of administrators' programs.
   /// - Throws: `Missing`.
-  package static func path(of program: String) throws -> String {
-    if program.hasPrefix("/") { return program }
-    let folders = (getenv("PATH").map { String(cString: $0) } ?? "").split(separator: ":")
-    for folder in folders + ["/usr/local/sbin", "/usr/sbin", "/sbin"]
-    where access("\(folder)/\(program)", X_OK) == 0 {
-      return "\(folder)/\(program)"
+  package static func path(of binary: String) throws -> String {
+    if binary.hasPrefix("/") { return binary }
+    let directories = (getenv("PATH").map { String(cString: $0) } ?? "").split(separator: ":")
+    for directory in directories + ["/usr/local/sbin", "/usr/sbin", "/sbin"]
+    where access("\(directory)/\(binary)", X_OK) == 0 {
+      return "\(directory)/\(binary)"
     }
-    throw Missing(program: program)
+    throw Missing(binary: binary)
   }
 }

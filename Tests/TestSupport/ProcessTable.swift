@@ -5,10 +5,10 @@ package import Platform
 /// Reads processes from /proc.
 package enum ProcessTable {
   package static var identifiers: [pid_t] {
-    guard let folder = opendir("/proc") else { return [] }
-    defer { closedir(folder) }
+    guard let directory = opendir("/proc") else { return [] }
+    defer { closedir(directory) }
     var found: [pid_t] = []
-    while let entry = readdir(folder) {
+    while let entry = readdir(directory) {
       let name = withUnsafeBytes(of: &entry.pointee.d_name) {
         String(decoding: $0.prefix { $0 != 0 }, as: UTF8.self)
       }

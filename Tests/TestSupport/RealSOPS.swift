@@ -4,10 +4,10 @@ import Platform
 
 /// The real sops of KUBEWRIGHT_PROGRAMS, with a new age key.
 package struct RealSOPS: Sendable {
-  private static let programs = getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) } ?? ""
-  package static var isPresent: Bool { access("\(programs)/sops", X_OK) == 0 }
+  private static let binaries = getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) } ?? ""
+  package static var isPresent: Bool { access("\(binaries)/sops", X_OK) == 0 }
 
-  private let folder: Scratch
+  private let directory: Scratch
   private let recipient: String
 
   private struct Failed: Error {
@@ -15,35 +15,36 @@ package struct RealSOPS: Sendable {
   }
 
   package init() async throws {
-    let folder = try Scratch()
-    let (keygen, key) = ("\(Self.programs)/age-keygen", "\(folder.path)/key")
+    let directory = try Scratch()
+    let (keygen, key) = ("\(Self.binaries)/age-keygen", "\(directory.path)/key")
     try await Command.run(keygen, "-o", key)
     recipient = String(try await Command.run(keygen, "-y", key).output.dropLast())
-    let script = "#!/bin/sh\necho >>'\(folder.path)/starts'\nexec '\(Self.programs)/sops' \"$@\"\n"
-    try folder.write(script, to: "sops", mode: 0o700)
-    try folder.write("", to: "starts")
-    self.folder = folder
+    let script =
+      "#!/bin/sh\necho >>'\(directory.path)/starts'\nexec '\(Self.binaries)/sops' \"$@\"\n"
+    try directory.write(script, to: "sops", mode: 0o700)
+    try directory.write("", to: "starts")
+    self.directory = directory
   }
 
   /// An environment with this sops, and with no other key than its own.
   package var environment: [String: String] {
     [
-      "PATH": "\(folder.path):/usr/bin:/bin", "HOME": folder.path,
-      "SOPS_AGE_KEY_FILE": "\(folder.path)/key",
+      "PATH": "\(directory.path):/usr/bin:/bin", "HOME": directory.path,
+      "SOPS_AGE_KEY_FILE": "\(directory.path)/key",
     ]
   }
 
   /// How often it has started in that environment.
-  package var starts: Int { get throws { try folder.text(of: "starts").count } }
+  package var starts: Int { get throws { try directory.text(of: "starts").count } }
 
   package func encrypt(_ bytes: some Sequence<UInt8>, as format: String, _ flags: String...)
     async throws -> String
   {
     let words = [
-      "\(Self.programs)/sops", "--config", "/dev/null", "--encrypt", "--age", recipient,
+      "\(Self.binaries)/sops", "--config", "/dev/null", "--encrypt", "--age", recipient,
       "--input-type", format, "--output-type", format,
     ]
-    let file = try folder.write(Array(bytes), to: "clear")
+    let file = try directory.write(Array(bytes), to: "clear")
     let result = try await Command.run(words + flags + [file])
     guard result.exitCode == 0 else { throw Failed(message: result.error) }
     return result.output

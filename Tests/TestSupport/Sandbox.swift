@@ -66,9 +66,9 @@ package struct Sandbox {
     try write("#!/bin/sh\necho \"log of $2\"\n", to: "/stub/journalctl", mode: 0o755)
   }
 
-  /// Runs `program` as a transport would: over standard input.
+  /// Runs `script` as a transport would: over standard input.
   package func run(
-    _ program: String,
+    _ script: String,
     path extra: String = "",
     environment: [String] = []
   ) async throws -> Command.Result {
@@ -93,7 +93,7 @@ package struct Sandbox {
       ["unshare", "-m", "-n", "-p", "-f", "--propagation", "private", "sh", "-c", enter, "enter"]
       + [root, "/usr/bin/env", "-i", "PATH=\(extra)/stub:\(userland.path)"] + environment
       + ["/usr/bin/\(userland.shell[0])"] + userland.shell.dropFirst()
-    return try await Command.run(words, input: program)
+    return try await Command.run(words, input: script)
   }
 
   /// Puts text into the sandbox's file system.
@@ -145,7 +145,7 @@ package struct Sandbox {
   }
 
   /// The program that would do it, with what it needs in the cache.
-  package func program(for desired: [Resource], _ changes: [Change]) throws -> String {
+  package func script(for desired: [Resource], _ changes: [Change]) throws -> String {
     for case .binary(let binary) in desired where changes.contains(where: { $0.id == binary.id }) {
       let path = HostScript.cachePath(binary.digest)
       if !exists(path) { try write(binary.source, to: path) }
@@ -167,7 +167,7 @@ package struct Sandbox {
   package func converge(_ desired: [Resource]) async throws -> [Change] {
     let changes = try await changes(for: desired)
     guard !changes.isEmpty else { return [] }
-    let result = try await run(program(for: desired, changes))
+    let result = try await run(script(for: desired, changes))
     guard result.exitCode == 0 else { throw Unexpected(result) }
     return changes
   }

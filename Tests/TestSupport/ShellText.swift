@@ -3,9 +3,9 @@
 /// What is wrong with a program for hosts before any shell reads it.
 package enum ShellText {
   /// What shellcheck says of it, and what it would be to bash 4.2, which CentOS 7 and EOS have.
-  package static func complaints(about program: String) async throws -> [String] {
-    let result = try await Command.run(["shellcheck", "-s", "sh", "-"], input: program)
-    return (result.exitCode == 0 ? [] : [result.output]) + unreadableByOldBash(program)
+  package static func complaints(about script: String) async throws -> [String] {
+    let result = try await Command.run(["shellcheck", "-s", "sh", "-"], input: script)
+    return (result.exitCode == 0 ? [] : [result.output]) + unreadableByOldBash(script)
   }
 
   /// The lines with a `case` that bash 4.2 does not read.
@@ -13,13 +13,13 @@ package enum ShellText {
   /// Inside `$(…)` it looks for the closing parenthesis by itself, and takes a `case` for one only where
   /// no `do`, `then`, `else` or `{` comes right before it; otherwise the first pattern's `)` ends the
   /// substitution, unless the pattern begins with `(`. Found with bash 4.2.45.
-  package static func unreadableByOldBash(_ program: String) -> [String] {
+  package static func unreadableByOldBash(_ script: String) -> [String] {
     let caseStart = #/\bcase .* in(?: |$)/#.wordBoundaryKind(.simple)
     var found: [String] = []
     var substitutions: [Int] = []
     var last = ""
     var pending: String?
-    for (index, line) in program.split(separator: "\n", omittingEmptySubsequences: false)
+    for (index, line) in script.split(separator: "\n", omittingEmptySubsequences: false)
       .enumerated()
     {
       let text = trimmed(line)

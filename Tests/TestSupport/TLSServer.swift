@@ -11,30 +11,30 @@ import Foundation
 
 /// A TLS server in a process of its own, with certificates made by openssl.
 package struct TLSServer: Sendable {
-  package let folder: String
+  package let directory: String
   package let port: Int
 
   /// The text of one of its files: ca.crt, other-ca.crt, server.crt, client.crt, client.key.
   package func read(_ name: String) throws -> String {
-    String(decoding: try Data(contentsOf: URL(filePath: "\(folder)/\(name)")), as: UTF8.self)
+    String(decoding: try Data(contentsOf: URL(filePath: "\(directory)/\(name)")), as: UTF8.self)
   }
 
   /// Runs `body` while the server runs.
   ///
   /// `certificates` is sh that makes further ones with `ca NAME` and `leaf NAME SUBJECT EXTENSIONS`,
-  /// `program` a Python program for other answers, which prints its port as its first line.
+  /// `script` a Python program for other answers, which prints its port as its first line.
   package static func with(
     certificates more: String = "",
-    program server: String = Self.program,
+    script server: String = Self.script,
     _ body: (TLSServer) async throws -> Void
   ) async throws {
     let scratch = try Scratch()
-    let folder = scratch.path
+    let directory = scratch.path
     defer { scratch.remove() }
     let made = try await run(
       .name("sh"),
       arguments: ["-eu", "-c", certificates + "\n" + more],
-      workingDirectory: ForSubprocess.path(folder),
+      workingDirectory: SubprocessBridge.path(directory),
       output: .string(limit: 4096),
       error: .string(limit: 65536)
     )
@@ -42,7 +42,7 @@ package struct TLSServer: Sendable {
     _ = try await run(
       .name("python3"),
       arguments: ["-c", server],
-      workingDirectory: ForSubprocess.path(folder),
+      workingDirectory: SubprocessBridge.path(directory),
       input: .none,
       output: .sequence,
       error: .discarded
@@ -50,7 +50,7 @@ package struct TLSServer: Sendable {
       defer { try? execution.send(signal: .terminate) }
       for try await line in execution.standardOutput.strings() {
         guard let port = Int(line.filter(\.isNumber)) else { throw ServerError("no port: \(line)") }
-        try await body(TLSServer(folder: folder, port: port))
+        try await body(TLSServer(directory: directory, port: port))
         return
       }
       throw ServerError("the server did not start")
@@ -70,7 +70,7 @@ package struct TLSServer: Sendable {
     """
 
   /// Says who its client is, by the client's certificate.
-  package static let program = """
+  package static let script = """
     import gzip, http.server
     class Handler(http.server.BaseHTTPRequestHandler):
       protocol_version = "HTTP/1.1"
@@ -119,7 +119,7 @@ extension TLSServer {
   }
 
   /// Says `body` to everybody, whoever they are.
-  package static func program(saying body: String) -> String {
+  package static func script(saying body: String) -> String {
     """
     import http.server
     class Handler(http.server.BaseHTTPRequestHandler):

@@ -21,9 +21,9 @@ enum Scale {
   static func main() async throws {
     let count = CommandLine.arguments.dropFirst().first.flatMap { Int($0) } ?? 1000
     let cluster = cluster(of: count)
-    let folder = "/tmp/kubewright-scale-\(getpid())"
-    defer { try? FileManager.default.removeItem(atPath: folder) }
-    let store = PKIStore(directory: folder)
+    let directory = "/tmp/kubewright-scale-\(getpid())"
+    defer { try? FileManager.default.removeItem(atPath: directory) }
+    let store = PKIStore(directory: directory)
 
     let made = try await timed("credentials of \(count) hosts, made and written") {
       try await store.ensure(cluster: cluster)
@@ -62,7 +62,7 @@ enum Scale {
           )
         )
       }
-      let observedState = ObservedState(cluster, record: ObservedState.Record(folder: "")).with(
+      let observedState = ObservedState(cluster, record: ObservedState.Record(directory: "")).with(
         hosts: states
       )
       return try Planner.plan(observedState, for: .up)

@@ -58,8 +58,8 @@ package enum AtomicFile {
         try check(rename(temporary(path), path))
       }
       guard isSynced else { return }
-      for folder in Set(files.map { folder(of: $0.path) }) {
-        let descriptor = try FileDescriptor.open(folder, .readOnly, options: .closeOnExec)
+      for directory in Set(files.map { directory(of: $0.path) }) {
+        let descriptor = try FileDescriptor.open(directory, .readOnly, options: .closeOnExec)
         // Some file systems cannot sync directories.
         try descriptor.closeAfter {
           if fsync(descriptor.rawValue) != 0, errno != EINVAL { throw Errno(rawValue: errno) }
@@ -76,7 +76,7 @@ package enum AtomicFile {
     }
   }
 
-  private static func folder(of path: String) -> String {
+  private static func directory(of path: String) -> String {
     guard let slash = path.lastIndex(of: "/") else { return "." }
     return slash == path.startIndex ? "/" : String(path[..<slash])
   }

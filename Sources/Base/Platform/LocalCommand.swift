@@ -10,16 +10,16 @@ package struct LocalCommand: Sendable, Equatable {
   /// Changes to the inherited environment; nil removes a variable.
   package var environment: [String: String?]
   /// The working directory; nil for this process's.
-  package var folder: String?
+  package var directory: String?
 
   package init(
     _ words: [String],
     environment: [String: String?] = [:],
-    folder: String? = nil
+    directory: String? = nil
   ) {
     self.words = words
     self.environment = environment
-    self.folder = folder
+    self.directory = directory
   }
 
   package init(_ words: String...) {
@@ -58,7 +58,7 @@ package struct LocalCommand: Sendable, Equatable {
         executable,
         arguments: Arguments(Array(words.dropFirst())),
         environment: .inherit.updating(changes),
-        workingDirectory: folder.map { ForSubprocess.path($0) },
+        workingDirectory: directory.map { SubprocessBridge.path($0) },
         platformOptions: options,
         input: .string(input),
         output: .string(limit: Self.outputLimit),
@@ -104,7 +104,7 @@ package struct LocalCommand: Sendable, Equatable {
   }
 
   private var executable: Executable {
-    words[0].contains("/") ? .path(ForSubprocess.path(words[0])) : .name(words[0])
+    words[0].contains("/") ? .path(SubprocessBridge.path(words[0])) : .name(words[0])
   }
 
   private static func exitCode(_ status: TerminationStatus) -> Int32 {

@@ -2,7 +2,7 @@
 
 /// The type of the file at a path, after following symbolic links.
 package enum PathKind: Sendable {
-  case folder
+  case directory
   /// Anything else, also a pipe or a device.
   case file
 
@@ -11,6 +11,6 @@ package enum PathKind: Sendable {
     var status = stat()
     // The C library would stop at a NUL byte, and look at another path.
     guard !path.utf8.contains(0), stat(path, &status) == 0 else { return nil }
-    self = status.st_mode & S_IFMT == S_IFDIR ? .folder : .file
+    self = status.st_mode & S_IFMT == S_IFDIR ? .directory : .file
   }
 }

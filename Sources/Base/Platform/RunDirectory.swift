@@ -20,7 +20,7 @@ package final class RunDirectory: Sendable {
   private let names = Mutex(0)
 
   private struct Current {
-    weak var folder: RunDirectory?
+    weak var directory: RunDirectory?
   }
 
   private static let current = Mutex(Current())
@@ -29,10 +29,10 @@ package final class RunDirectory: Sendable {
   /// - Throws: `Failure` (`state`) if it cannot be created.
   static func shared() throws -> RunDirectory {
     try current.withLock { current in
-      if let folder = current.folder { return folder }
-      let folder = try RunDirectory()
-      current.folder = folder
-      return folder
+      if let directory = current.directory { return directory }
+      let directory = try RunDirectory()
+      current.directory = directory
+      return directory
     }
   }
 
@@ -77,14 +77,14 @@ package final class RunDirectory: Sendable {
   package static func removeAbandoned(in base: String) {
     let names = (try? FileManager.default.contentsOfDirectory(atPath: base)) ?? []
     for name in names where name.hasPrefix(prefix) && name.utf8.count == prefix.utf8.count + 6 {
-      let folder = "\(base)/\(name)"
+      let directory = "\(base)/\(name)"
       var status = stat()
       // In the directory of another user, the lock could be a link to any file.
-      guard lstat(folder, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
-        status.st_uid == geteuid(), access("\(folder)/lock", F_OK) == 0,
-        let lock = try? FileLock("\(folder)/lock")
+      guard lstat(directory, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
+        status.st_uid == geteuid(), access("\(directory)/lock", F_OK) == 0,
+        let lock = try? FileLock("\(directory)/lock")
       else { continue }
-      withExtendedLifetime(lock) { try? FileManager.default.removeItem(atPath: folder) }
+      withExtendedLifetime(lock) { try? FileManager.default.removeItem(atPath: directory) }
     }
   }
 }

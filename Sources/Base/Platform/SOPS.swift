@@ -44,21 +44,21 @@ struct SOPS {
 
   private func run(on text: String) throws -> Sensitive {
     let places = (Self.environment["PATH"] ?? "").split(separator: ":").map { "\($0)/sops" }
-    guard let program = places.first(where: { PathKind(at: $0) == .file && access($0, X_OK) == 0 })
+    guard let binary = places.first(where: { PathKind(at: $0) == .file && access($0, X_OK) == 0 })
     else {
       throw failure(
         "it is encrypted with SOPS, and sops is not in PATH",
         remedy: "install sops: https://getsops.io"
       )
     }
-    let folder = try PrivateDirectory()
-    defer { withExtendedLifetime(folder) {} }
-    let (input, log) = ("\(folder.path)/encrypted", "\(folder.path)/log")
+    let directory = try PrivateDirectory()
+    defer { withExtendedLifetime(directory) {} }
+    let (input, log) = ("\(directory.path)/encrypted", "\(directory.path)/log")
     // Git may have changed the line ends, which sops does not accept in every format.
-    try folder.write(text.replacing("\r\n", with: "\n"), to: input)
+    try directory.write(text.replacing("\r\n", with: "\n"), to: input)
     // A .sops.yaml of the working directory could change the indentation, and so a host's file.
     let words = [
-      program, "--config", "/dev/null", "--decrypt", "--input-type", format.rawValue,
+      binary, "--config", "/dev/null", "--decrypt", "--input-type", format.rawValue,
       "--output-type", format.rawValue, input,
     ]
     let (exitCode, output) = try Self.output(of: words, log: log)

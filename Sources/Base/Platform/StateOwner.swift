@@ -18,25 +18,25 @@ package enum StateOwner {
     guard path.split(separator: "/").dropLast().contains(".kubewright"), geteuid() == 0,
       let slash = path.lastIndex(of: "/")
     else { return }
-    let folder = open(String(path[..<slash]), O_RDONLY | O_CLOEXEC)
-    guard folder >= 0 else { return }
-    defer { close(folder) }
+    let directory = open(String(path[..<slash]), O_RDONLY | O_CLOEXEC)
+    guard directory >= 0 else { return }
+    defer { close(directory) }
     var owner = stat()
-    guard fstat(folder, &owner) == 0, owner.st_uid != 0 else { return }
-    give(String(path[path.index(after: slash)...]), in: folder, at: path, to: owner)
+    guard fstat(directory, &owner) == 0, owner.st_uid != 0 else { return }
+    give(String(path[path.index(after: slash)...]), in: directory, at: path, to: owner)
   }
 
-  private static func give(_ name: String, in folder: Int32, at path: String, to owner: stat) {
-    let file = openat(folder, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
+  private static func give(_ name: String, in directory: Int32, at path: String, to owner: stat) {
+    let file = openat(directory, name, O_RDONLY | O_NOFOLLOW | O_NONBLOCK | O_CLOEXEC)
     guard file >= 0 else { return }
     defer { close(file) }
     var status = stat()
     guard fstat(file, &status) == 0 else { return }
-    let isFolder = status.st_mode & S_IFMT == S_IFDIR
-    if status.st_uid == 0, isFolder || status.st_nlink == 1 {
+    let isDirectory = status.st_mode & S_IFMT == S_IFDIR
+    if status.st_uid == 0, isDirectory || status.st_nlink == 1 {
       _ = fchown(file, owner.st_uid, owner.st_gid)
     }
-    guard isFolder else { return }
+    guard isDirectory else { return }
     for inner in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
       give(inner, in: file, at: "\(path)/\(inner)", to: owner)
     }

@@ -17,7 +17,7 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
     case repeatRestore
     case giveEtcdRole([String])
     case keepControlPlaneRole([String])
-    case restoreFormerRoles
+    case restorePreviousRoles
     /// Add the hosts that hold etcd's data back to the spec; the list names the known ones.
     case returnHosts([String])
     case setRelease(Minor)
@@ -35,7 +35,7 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
       case .giveEtcdRole(let hosts): "give \(hosts.joined(separator: ", ")) the role etcd"
       case .keepControlPlaneRole(let hosts):
         "let \(hosts.joined(separator: ", ")) keep the role control-plane"
-      case .restoreFormerRoles: "restore the previous roles in the spec"
+      case .restorePreviousRoles: "restore the previous roles in the spec"
       case .returnHosts: "put the hosts that held the data back into the spec"
       case .setRelease(let minor): "set kubernetes.version to a release of \(minor)"
       case .replaceAuthority(let name): "`kubewright certs rotate-ca \(name)`"

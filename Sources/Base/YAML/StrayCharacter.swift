@@ -5,7 +5,7 @@ import Values
 /// Characters that get into a file by pasting from a web page, or by another encoding.
 enum StrayCharacter {
   /// Returns the error for a character that is invisible or looks like a space; nil for others.
-  static func invisible(_ character: Unicode.Scalar, at position: SourcePosition) -> YAMLFault? {
+  static func invisible(_ character: Unicode.Scalar, at position: SourcePosition) -> YAMLError? {
     let advice: String
     switch character.value {
     case 0xA0, 0x2007, 0x202F: advice = "a no-break space: replace it with a normal space"
@@ -13,7 +13,7 @@ enum StrayCharacter {
     case 0x200B, 0x2060, 0xFEFF: advice = "an invisible character: remove it"
     default: return nil
     }
-    return YAMLFault(at: position, "\(name(character.value)) is \(advice)")
+    return YAMLError(at: position, "\(name(character.value)) is \(advice)")
   }
 
   /// `U+00A0`.
@@ -25,7 +25,7 @@ enum StrayCharacter {
   /// Returns the fault for an invisible character where YAML needs a space or a line's end.
   ///
   /// `characters` begin at `start`. Between words, such a character can be intended.
-  static func misplaced(in characters: [Unicode.Scalar], at start: SourcePosition) -> YAMLFault? {
+  static func misplaced(in characters: [Unicode.Scalar], at start: SourcePosition) -> YAMLError? {
     for (index, character) in characters.enumerated() where !character.isASCII {
       guard
         index == 0 || index == characters.count - 1
@@ -43,11 +43,11 @@ enum StrayCharacter {
 
   /// Returns the fault of a key or a value.
   fileprivate static func fault(in text: String, at start: SourcePosition, isPlain: Bool)
-    -> YAMLFault?
+    -> YAMLError?
   {
     guard text.utf8.count != text.utf16.count else { return nil }
     if text.unicodeScalars.contains("\u{FFFD}") {
-      return YAMLFault(at: start, "a byte here is not UTF-8: save the file as UTF-8")
+      return YAMLError(at: start, "a byte here is not UTF-8: save the file as UTF-8")
     }
     return isPlain ? misplaced(in: Array(text.unicodeScalars), at: start) : nil
   }
@@ -55,7 +55,7 @@ enum StrayCharacter {
 
 extension YAMLNode {
   /// The first key or value with an invalid byte, or with an invisible character for a space.
-  package var strayCharacter: YAMLFault? {
+  package var strayCharacter: YAMLError? {
     switch content {
     case .scalar(let scalar):
       return StrayCharacter.fault(in: scalar.text, at: position, isPlain: scalar.style == .plain)

@@ -31,8 +31,8 @@ struct YAMLBudget {
   private var open: [Open] = []
   private var anchors: [String: Size] = [:]
 
-  /// - Throws: `YAMLFault` if the text is not YAML, or exceeds a limit.
-  static func check(_ text: YAMLText, values: Limit) throws(YAMLFault) {
+  /// - Throws: `YAMLError` if the text is not YAML, or exceeds a limit.
+  static func check(_ text: YAMLText, values: Limit) throws(YAMLError) {
     let events = try YAMLEvents(text)
     var budget = Self()
     let mostValues = values.most
@@ -41,7 +41,7 @@ struct YAMLBudget {
       defer { yaml_event_delete(&event) }
       if event.type.rawValue == YAML_STREAM_END_EVENT.rawValue { return }
       if let limit = budget.add(event) ?? (budget.total.values > mostValues ? values : nil) {
-        throw YAMLFault(exceeding: limit, at: text.position(event.start_mark))
+        throw YAMLError(exceeding: limit, at: text.position(event.start_mark))
       }
     }
   }

@@ -26,12 +26,12 @@ final class YAMLEvents {
   private var offset = 0
   private let parser: UnsafeMutablePointer<yaml_parser_t>
 
-  init(_ text: YAMLText) throws(YAMLFault) {
+  init(_ text: YAMLText) throws(YAMLError) {
     self.text = text
     parser = .allocate(capacity: 1)
     parser.initialize(to: yaml_parser_t())
     guard yaml_parser_initialize(parser) == 1 else {
-      throw YAMLFault(at: text.start, "not enough memory to parse the file")
+      throw YAMLError(at: text.start, "not enough memory to parse the file")
     }
     yaml_parser_set_encoding(parser, YAML_UTF8_ENCODING)
     yaml_parser_set_input(
@@ -60,15 +60,15 @@ final class YAMLEvents {
   }
 
   /// Returns the next event as libyaml has it, which the caller must delete.
-  /// - Throws: `YAMLFault` if the text is not YAML.
-  func parse() throws(YAMLFault) -> yaml_event_t {
+  /// - Throws: `YAMLError` if the text is not YAML.
+  func parse() throws(YAMLError) -> yaml_event_t {
     var event = yaml_event_t()
     guard yaml_parser_parse(parser, &event) == 1 else { throw fault }
     return event
   }
 
-  /// - Throws: `YAMLFault` if the text is not YAML.
-  func next() throws(YAMLFault) -> (event: Event, position: SourcePosition) {
+  /// - Throws: `YAMLError` if the text is not YAML.
+  func next() throws(YAMLError) -> (event: Event, position: SourcePosition) {
     var event = try parse()
     defer { yaml_event_delete(&event) }
     return (Self.event(event), text.position(event.start_mark))
@@ -115,25 +115,25 @@ final class YAMLEvents {
   }
 
   /// The error that stopped the parser.
-  private var fault: YAMLFault {
+  private var fault: YAMLError {
     let failed = parser.pointee
     guard let problem = failed.problem.map({ String(cString: $0) }) else {
-      return YAMLFault(at: text.start, "not enough memory to parse the file")
+      return YAMLError(at: text.start, "not enough memory to parse the file")
     }
     if failed.error == YAML_READER_ERROR {
       let character = StrayCharacter.name(UInt32(truncatingIfNeeded: failed.problem_value))
-      return YAMLFault(
+      return YAMLError(
         at: text.position(offset: failed.problem_offset),
         "the character \(character) is not allowed in YAML"
           + (failed.problem_value == 0 ? ": \(UserText.nulAdvice)" : "")
       )
     }
-    return YAMLFault(
+    return YAMLError(
       problem,
       at: text.position(ofFault: failed.problem_mark),
       in: text,
       context: failed.context.map {
-        YAMLFault.Context(
+        YAMLError.Context(
           text: String(cString: $0),
           position: text.position(ofFault: failed.context_mark)
         )

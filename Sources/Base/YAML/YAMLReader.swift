@@ -23,16 +23,16 @@ package struct YAMLReader: ~Copyable {
   /// Creates a reader; `file` names the text in error messages.
   ///
   /// A key that is given twice is an error, unless the caller looks for that itself.
-  package init(_ text: String, file: String, keepsDuplicates: Bool = false) throws(YAMLFault) {
+  package init(_ text: String, file: String, keepsDuplicates: Bool = false) throws(YAMLError) {
     try self.init(text, file, keepsDuplicates ? .keepingDuplicates : .strict, values: .values)
   }
 
   /// Reads keys as kubectl does.
-  package init(manifest text: String, file: String) throws(YAMLFault) {
+  package init(manifest text: String, file: String) throws(YAMLError) {
     try self.init(text, file, .kubectl, values: .manifestValues)
   }
 
-  private init(_ text: String, _ file: String, _ rules: Rules, values: Limit) throws(YAMLFault) {
+  private init(_ text: String, _ file: String, _ rules: Rules, values: Limit) throws(YAMLError) {
     let text = try YAMLText(text, file: file)
     try YAMLBudget.check(text, values: values)
     let events = try YAMLEvents(text)
@@ -42,18 +42,18 @@ package struct YAMLReader: ~Copyable {
   }
 
   /// Returns the only document of a text that is not empty; nil if it has none.
-  /// - Throws: `YAMLFault`, also for characters that were pasted into the text by accident.
+  /// - Throws: `YAMLError`, also for characters that were pasted into the text by accident.
   package static func document(
     _ text: String,
     file: String,
     keepsDuplicates: Bool = false
-  ) throws(YAMLFault) -> YAMLNode? {
+  ) throws(YAMLError) -> YAMLNode? {
     var reader = try Self(text, file: file, keepsDuplicates: keepsDuplicates)
     var found: YAMLNode?
     while let (root, start) = try reader.nextWithStart() {
       if root.isNull { continue }
       guard found == nil else {
-        throw YAMLFault(at: start, "a second document begins here, but there can be only one")
+        throw YAMLError(at: start, "a second document begins here, but there can be only one")
       }
       found = root
     }
@@ -62,11 +62,11 @@ package struct YAMLReader: ~Copyable {
   }
 
   /// Returns the next document; nil at the end of the text.
-  package mutating func next() throws(YAMLFault) -> YAMLNode? {
+  package mutating func next() throws(YAMLError) -> YAMLNode? {
     try nextWithStart()?.root
   }
 
-  private mutating func nextWithStart() throws(YAMLFault) -> (root: YAMLNode, SourcePosition)? {
+  private mutating func nextWithStart() throws(YAMLError) -> (root: YAMLNode, SourcePosition)? {
     guard case (.documentStart, let start) = try events.next() else { return nil }
     anchors = [:]
     let root = try node(from: try events.next())
@@ -76,7 +76,7 @@ package struct YAMLReader: ~Copyable {
 
   private mutating func node(
     from next: (event: YAMLEvents.Event, position: SourcePosition)
-  ) throws(YAMLFault) -> YAMLNode {
+  ) throws(YAMLError) -> YAMLNode {
     let position = next.position
     var anchor: String?
     var node: YAMLNode
@@ -94,7 +94,7 @@ package struct YAMLReader: ~Copyable {
       node.isFlow = isFlow
     case .alias(let name):
       guard let target = anchors[name] else {
-        throw YAMLFault(
+        throw YAMLError(
           at: position,
           "there is no anchor with this name (a value that begins with '*' needs quotes)"
         )
@@ -102,13 +102,13 @@ package struct YAMLReader: ~Copyable {
       node = YAMLNode(position: position, content: target.content)
       node.isFlow = target.isFlow
     default:
-      throw YAMLFault(at: position, "is not YAML")
+      throw YAMLError(at: position, "is not YAML")
     }
     if let anchor { anchors[anchor] = node }
     return node
   }
 
-  private mutating func items() throws(YAMLFault) -> [YAMLNode] {
+  private mutating func items() throws(YAMLError) -> [YAMLNode] {
     var items: [YAMLNode] = []
     while true {
       let next = try events.next()
@@ -117,18 +117,18 @@ package struct YAMLReader: ~Copyable {
     }
   }
 
-  private mutating func entries() throws(YAMLFault) -> [YAMLEntry] {
+  private mutating func entries() throws(YAMLError) -> [YAMLEntry] {
     var entries: [YAMLEntry] = []
     var merged: [YAMLEntry] = []
     var places: [String: Int] = [:]
-    func add(_ entry: YAMLEntry, _ rules: Rules) throws(YAMLFault) {
+    func add(_ entry: YAMLEntry, _ rules: Rules) throws(YAMLError) {
       guard let place = places[entry.key] else {
         places[entry.key] = entries.count
         return entries.append(entry)
       }
       switch rules {
       case .strict:
-        throw YAMLFault(
+        throw YAMLError(
           at: entry.keyPosition,
           "the key \(Excerpt.quoted(entry.key)) is given twice"
         )
@@ -156,20 +156,20 @@ package struct YAMLReader: ~Copyable {
 
   private mutating func key(
     from next: (event: YAMLEvents.Event, position: SourcePosition)
-  ) throws(YAMLFault) -> YAMLScalar {
+  ) throws(YAMLError) -> YAMLScalar {
     let key = try node(from: next)
     if case .scalar(let scalar) = key.content { return scalar }
     let hint = key.isFlow && key.items.isEmpty ? ": if '{{' begins a template, render it first" : ""
-    throw YAMLFault(at: next.position, "a key must be plain text" + hint)
+    throw YAMLError(at: next.position, "a key must be plain text" + hint)
   }
 
   /// Returns the mappings of `<<: *base` or `<<: [*one, *two]`, of which earlier ones win.
-  private static func merged(_ value: YAMLNode) throws(YAMLFault) -> [[YAMLEntry]] {
+  private static func merged(_ value: YAMLNode) throws(YAMLError) -> [[YAMLEntry]] {
     var mappings = [value]
     if case .sequence(let items) = value.content { mappings = items }
-    return try mappings.map { (node) throws(YAMLFault) in
+    return try mappings.map { (node) throws(YAMLError) in
       if case .mapping(let entries) = node.content { return entries }
-      throw YAMLFault(
+      throw YAMLError(
         at: node.position,
         "'<<' merges mappings, as in '<<: *base', not \(node.kindName)"
       )

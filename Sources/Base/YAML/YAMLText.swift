@@ -11,8 +11,8 @@ struct YAMLText {
   /// Whether the file itself lacks the last line break.
   private let isUnended: Bool
 
-  /// - Throws: `YAMLFault` for a tag directive.
-  init(_ text: String, file: String) throws(YAMLFault) {
+  /// - Throws: `YAMLError` for a tag directive.
+  init(_ text: String, file: String) throws(YAMLError) {
     self.file = file
     isUnended = text.utf8.last != 0x0A
     var text = text
@@ -21,7 +21,7 @@ struct YAMLText {
     if let directive {
       // Each tag would repeat the directive's prefix without a limit. kubectl refuses them too.
       let position = SourcePosition(file: file, line: directive, column: 1)
-      throw YAMLFault(at: position, "tag directives are not supported: remove this line")
+      throw YAMLError(at: position, "tag directives are not supported: remove this line")
     }
   }
 

@@ -16,7 +16,7 @@ package struct Chart: Sendable {
   let digest: Digest
   let engine: Engine
   /// The preset's upgrade checks; nil unless the chart belongs to a preset.
-  var succession: PresetSuccession?
+  var succession: PresetUpgradeCheck?
   /// The values that were encrypted.
   var decrypted: [Sensitive] = []
   /// All values, with placeholders for the encrypted values.
@@ -43,7 +43,7 @@ package struct Chart: Sendable {
     let specs = cluster.allCharts.filter { !$0.isHandedOver }
     guard !specs.isEmpty else { return [] }
     let files = try read(specs, of: cluster)
-    let logins: [ChartLogin?] = try specs.map { try $0.login.map(ChartLogin.init) }
+    let logins: [ChartCredentials?] = try specs.map { try $0.login.map(ChartCredentials.init) }
     let release = cluster.kubernetes.version
     let helm = Helm(
       path: try await artifacts.helm(
@@ -71,7 +71,7 @@ package struct Chart: Sendable {
         digest = try Sensitive(digest.hex).slowDigest(salt: "\(cluster.name)/\(spec.release)")
       }
       var chart = Chart(spec: spec, path: path, values: values, digest: digest, engine: .helm(helm))
-      chart.succession = PresetSuccession(ofChart: spec.name, in: cluster)
+      chart.succession = PresetUpgradeCheck(ofChart: spec.name, in: cluster)
       chart.decrypted = decrypted
       chart.placeholders = own.map(\.placeholders).reduce(preset.values, ChartValues.merged)
       charts.append(chart)

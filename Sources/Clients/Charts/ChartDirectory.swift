@@ -23,7 +23,7 @@ package enum ChartDirectory {
         remedy: "correct the path, or add `repository` and `version` for a published chart"
       )
     }
-    guard kind == .folder else { return Digest(of: try bytes(path)) }
+    guard kind == .directory else { return Digest(of: try bytes(path)) }
     guard FileManager.default.fileExists(atPath: "\(path)/Chart.yaml") else {
       throw Failure(
         .invalidInput,
@@ -36,31 +36,32 @@ package enum ChartDirectory {
     return Digest(of: lines.joined())
   }
 
-  /// Returns the sorted paths of the files below `folder`, also behind links, as Helm finds them.
+  /// Returns the sorted paths of the files below `directory`, also behind links, as Helm finds
+  /// them.
   /// - Throws: `Failure` (`invalidInput`) if links form a cycle.
-  package static func files(in folder: String) throws -> [String] {
-    try files(in: folder, below: [])
+  package static func files(in directory: String) throws -> [String] {
+    try files(in: directory, below: [])
   }
 
-  private static func files(in folder: String, below parents: [String]) throws -> [String] {
+  private static func files(in directory: String, below parents: [String]) throws -> [String] {
     try Task.checkCancellation()
     let manager = FileManager.default
-    guard let real = RealPath.of(folder) else { return [] }
+    guard let real = RealPath.of(directory) else { return [] }
     guard !parents.contains(real) else {
       throw Failure(
         .invalidInput,
-        "the links in a chart form a cycle: \(folder) leads back to \(real)",
+        "the links in a chart form a cycle: \(directory) leads back to \(real)",
         remedy: "remove the link"
       )
     }
     let names: [String]
-    do { names = try manager.contentsOfDirectory(atPath: folder) } catch {
-      throw Failure(.invalidInput, "cannot read \(folder)", why: Failure.reason(of: error))
+    do { names = try manager.contentsOfDirectory(atPath: directory) } catch {
+      throw Failure(.invalidInput, "cannot read \(directory)", why: Failure.reason(of: error))
     }
     return try names.sorted().flatMap { name -> [String] in
-      guard name != ".git", let kind = PathKind(at: "\(folder)/\(name)") else { return [] }
-      guard kind == .folder else { return [name] }
-      return try files(in: "\(folder)/\(name)", below: parents + [real]).map { "\(name)/\($0)" }
+      guard name != ".git", let kind = PathKind(at: "\(directory)/\(name)") else { return [] }
+      guard kind == .directory else { return [name] }
+      return try files(in: "\(directory)/\(name)", below: parents + [real]).map { "\(name)/\($0)" }
     }
   }
 

@@ -20,11 +20,11 @@ extension ChartRenderer {
     for chart in charts {
       var texts: [String: String] = [:]
       for release in route.distinct where release > running {
-        let result = try await chart.trial(for: release, apiVersions)
+        let result = try await chart.dryRun(for: release, apiVersions)
         if case .success(let rendered) = result { texts = rendered }
         guard case .failure(let failure) = result else { continue }
         // A chart that is too new for the running release is applied only after the last upgrade.
-        if case .failure(let present) = try await chart.trial(for: running, apiVersions),
+        if case .failure(let present) = try await chart.dryRun(for: running, apiVersions),
           present == failure || release != route.last
         {
           continue
@@ -50,7 +50,7 @@ extension ChartRenderer {
 
 extension Chart {
   /// Renders an installation, because upgrades often require a password from `lookup`.
-  func trial(for release: KubernetesVersion, _ apiVersions: [String]) async throws
+  func dryRun(for release: KubernetesVersion, _ apiVersions: [String]) async throws
     -> Result<[String: String], Failure>
   {
     guard case .helm(let helm) = engine else { return .success([:]) }

@@ -136,12 +136,12 @@ package struct ChartRenderer: Sendable {
     of chart: Chart,
     _ apiVersions: [String]
   ) async throws {
-    guard let result = try await chart.withoutSecrets?.trial(for: version, apiVersions) else {
+    guard let result = try await chart.withoutSecrets?.dryRun(for: version, apiVersions) else {
       return
     }
     let texts = (try? result.get()) ?? [:]
     let objects = texts.flatMap { ManifestReader.read(text: $0.value, file: $0.key).objects }
-    let lines = PublicLines(of: objects.map(\.content))
+    let lines = NonSecretLines(of: objects.map(\.content))
     for (index, pair) in pairs.enumerated() {
       pairs[index].first.decrypted = chart.decrypted
       // A generated text comes from the cluster, and may hold a previous value.
@@ -149,8 +149,8 @@ package struct ChartRenderer: Sendable {
         continue
       }
       pairs[index].first.publicLines = lines
-      pairs[index].first.content = pair.first.content.merging(PublicLines.mark)
-      pairs[index].second = pair.second.merging(PublicLines.mark)
+      pairs[index].first.content = pair.first.content.merging(NonSecretLines.mark)
+      pairs[index].second = pair.second.merging(NonSecretLines.mark)
     }
   }
 

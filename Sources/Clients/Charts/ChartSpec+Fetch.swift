@@ -14,10 +14,10 @@ extension ChartSpec {
     artifacts: ArtifactStore,
     sources: [ArtifactSource],
     progress: @escaping ArtifactEventSink,
-    pull: (ChartArchive, _ folder: String) async throws -> Void
+    pull: (ChartArchive, _ directory: String) async throws -> Void
   ) async throws -> (spec: ChartSpec, path: String) {
-    var obstacle: Failure?
-    let versions: [String?] = [version] + formerVersions(in: cluster).map { Optional($0) }
+    var blocker: Failure?
+    let versions: [String?] = [version] + previousVersions(in: cluster).map { Optional($0) }
     for candidate in versions {
       var spec: ChartSpec = self
       spec.version = candidate
@@ -31,30 +31,30 @@ extension ChartSpec {
           release: cluster.kubernetes.version,
           sources: sources,
           progress: progress
-        ) { folder in
-          if let obstacle { throw obstacle }
-          do { try await pull(archive, folder) } catch let failure as Failure {
-            obstacle = failure
+        ) { directory in
+          if let blocker { throw blocker }
+          do { try await pull(archive, directory) } catch let failure as Failure {
+            blocker = failure
             throw failure
           }
         }
-        if let obstacle {
-          await progress(.note("\(obstacle.what), so the older \(archive.version) is used"))
+        if let blocker {
+          await progress(.note("\(blocker.what), so the older \(archive.version) is used"))
         }
         return (spec, path)
-      } catch is Failure where obstacle != nil {
+      } catch is Failure where blocker != nil {
         continue
       }
     }
-    if let obstacle { throw obstacle }
+    if let blocker { throw blocker }
     return (self, chart)
   }
 
-  private func formerVersions(in cluster: ClusterSpec) -> [String] {
+  private func previousVersions(in cluster: ClusterSpec) -> [String] {
     guard let preset = cluster.preset(ofChart: name),
       let release = preset.releases.first(where: { $0.name == name }),
       !cluster.choosesVersion(of: release, in: preset)
     else { return [] }
-    return Catalog.standard.formerValues(release.version, at: cluster.kubernetes.version.minor)
+    return Catalog.standard.previousValues(release.version, at: cluster.kubernetes.version.minor)
   }
 }

@@ -37,7 +37,7 @@ struct ChartValues: Sendable {
     switch source {
     case .file(let path): return try read(path)
     case .inline(let node):
-      do { return ValuesFile(try expanded(node)) } catch let fault as YAMLFault {
+      do { return ValuesFile(try expanded(node)) } catch let fault as YAMLError {
         throw Failure(.invalidInput, "\(fault.diagnostic.position): \(fault.diagnostic.message)")
       }
     }
@@ -61,11 +61,11 @@ struct ChartValues: Sendable {
       while let root = try reader.next() {
         if root.isNull { continue }
         guard case .mapping = root.content else {
-          throw YAMLFault(at: root.position, "values must be a mapping of keys to values")
+          throw YAMLError(at: root.position, "values must be a mapping of keys to values")
         }
         values = Self.merged(values, try expanded(root))
       }
-    } catch let fault as YAMLFault {
+    } catch let fault as YAMLError {
       let shown = isSecret ? fault.diagnostic.withoutContent : fault.diagnostic
       throw Failure(.invalidInput, shown.description)
     }
@@ -102,11 +102,11 @@ struct ChartValues: Sendable {
   private func variable(_ name: String, isClosed: Bool, at position: SourcePosition) throws
     -> JSONValue
   {
-    guard isClosed else { throw YAMLFault(at: position, "'\(Self.opening)' has no closing ')'") }
+    guard isClosed else { throw YAMLError(at: position, "'\(Self.opening)' has no closing ')'") }
     if let value = variables[name] { return value }
     let names = variables.keys.sorted()
     let hint = NearestSpelling.of(name, among: names).map { "; did you mean '\($0)'?" } ?? ""
-    throw YAMLFault(
+    throw YAMLError(
       at: position,
       "this cluster has no variable \(Excerpt.quoted(name)) "
         + "(allowed: \(names.joined(separator: ", ")))\(hint)"

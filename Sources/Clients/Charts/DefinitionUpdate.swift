@@ -48,8 +48,8 @@ struct DefinitionUpdate: Sendable {
 
   /// Returns the definition with the chart's version; an unchanged release adds no annotation.
   func marked(isDue: Bool) -> APIObject {
-    let former = live?["metadata"]?["annotations"]?[Self.versionKey]?.string
-    guard isDue || former != nil, let version = chart.version else { return wanted }
+    let previous = live?["metadata"]?["annotations"]?[Self.versionKey]?.string
+    guard isDue || previous != nil, let version = chart.version else { return wanted }
     return wanted.annotated([Self.versionKey: version])
   }
 

@@ -25,19 +25,25 @@ struct Helm: Sendable {
     case assumed(KubernetesVersion, apiVersions: [String])
   }
 
-  /// Downloads a chart's archive into `folder` with the user's Helm proxy settings and, if `login`
-  /// is nil, the user's Helm credentials.
+  /// Downloads a chart's archive into `directory` with the user's Helm proxy settings and, if
+  /// `login` is nil, the user's Helm credentials.
   /// - Throws: `Failure` (`artifact`).
-  func pull(_ archive: ChartArchive, as login: ChartLogin?, into folder: String) async throws {
+  func pull(_ archive: ChartArchive, as login: ChartCredentials?, into directory: String)
+    async throws
+  {
     let repository = archive.repository
     let isLocal = ["oci://127.0.0.1:", "oci://localhost:"].contains(where: repository.hasPrefix)
     let plain: [String] = isLocal ? ["--plain-http"] : []
     let logins: PrivateDirectory? = login == nil ? nil : try PrivateDirectory()
     defer { withExtendedLifetime(logins) {} }
-    let environment: [String: String?] = try logins.map(ChartLogin.environment) ?? [:]
+    let environment: [String: String?] = try logins.map(ChartCredentials.environment) ?? [:]
     func run(_ words: [String], input: String = "") async throws {
-      let outcome = try await LocalCommand([path] + words, environment: environment, folder: folder)
-        .outcome(input: input)
+      let outcome = try await LocalCommand(
+        [path] + words,
+        environment: environment,
+        directory: directory
+      )
+      .outcome(input: input)
       guard outcome.exitCode != 0 else { return }
       throw Failure(
         .artifact,
@@ -62,7 +68,7 @@ struct Helm: Sendable {
       let user: [String] = ["--username=\(login.username)", "--password-stdin"]
       try await run(access + user, input: login.password.revealText())
     }
-    try await run(["pull", "--version", archive.version, "--destination", folder] + source)
+    try await run(["pull", "--version", archive.version, "--destination", directory] + source)
   }
 
   /// Returns the text of each template and of each file in `crds/`, by its path in the chart.
@@ -70,9 +76,9 @@ struct Helm: Sendable {
   func template(_ chart: Chart, as operation: Release.Operation, for target: Target) async throws
     -> [String: String]
   {
-    let folder = try PrivateDirectory()
-    defer { withExtendedLifetime(folder) {} }
-    let output = "\(folder.path)/output"
+    let directory = try PrivateDirectory()
+    defer { withExtendedLifetime(directory) {} }
+    let output = "\(directory.path)/output"
     // With --output-dir, Helm does not require the kinds that the chart has yet to define.
     var words = [
       path, "template", chart.spec.name, chart.path, "--namespace", chart.spec.namespace,
@@ -81,12 +87,12 @@ struct Helm: Sendable {
     if operation == .upgrade { words.append("--is-upgrade") }
     switch target {
     case .cluster(let kubeconfig):
-      try folder.write(kubeconfig.revealText(), to: "\(folder.path)/kubeconfig")
+      try directory.write(kubeconfig.revealText(), to: "\(directory.path)/kubeconfig")
       words.append("--dry-run=server")
     case .assumed(let version, let apiVersions):
       words += ["--kube-version", version.description] + apiVersions.map { "--api-versions=\($0)" }
     }
-    let outcome = try await LocalCommand(words, environment: Self.isolated(in: folder.path))
+    let outcome = try await LocalCommand(words, environment: Self.isolated(in: directory.path))
       .outcome(input: String(decoding: chart.values.encoded, as: UTF8.self))
     guard outcome.exitCode == 0 else {
       let reason = Redactor(chart.values.passwords).redact(Self.reason(outcome))
@@ -126,16 +132,16 @@ struct Helm: Sendable {
   }
 
   /// Returns an environment in which Helm sees no cluster, plugin or proxy of the user.
-  private static func isolated(in folder: String) -> [String: String?] {
+  private static func isolated(in directory: String) -> [String: String?] {
     var changes: [String: String?] = [:]
     for name in ProcessInfo.processInfo.environment.keys
     where name.hasPrefix("HELM_") || name.lowercased().hasSuffix("_proxy") {
       changes.updateValue(nil, forKey: name)
     }
     for name in ["HELM_CACHE_HOME", "HELM_CONFIG_HOME", "HELM_DATA_HOME", "KUBECACHEDIR"] {
-      changes[name] = folder
+      changes[name] = directory
     }
-    changes["KUBECONFIG"] = "\(folder)/kubeconfig"
+    changes["KUBECONFIG"] = "\(directory)/kubeconfig"
     return changes
   }
 

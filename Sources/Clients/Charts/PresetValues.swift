@@ -90,7 +90,7 @@ extension ClusterSpec {
           let problem = fault(of: range, inPool: pool.name)
         else { continue }
         let hidden = "has an encrypted range that conflicts with the addresses of the spec"
-        warnings.append("\(pool.title) \(PublicLines.isMarked(pool.content) ? hidden : problem)")
+        warnings.append("\(pool.title) \(NonSecretLines.isMarked(pool.content) ? hidden : problem)")
       }
     }
     return warnings

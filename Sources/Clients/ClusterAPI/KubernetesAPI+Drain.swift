@@ -63,7 +63,7 @@ extension KubernetesAPI {
     guard node.isSchedulable else { return }
     _ = try await mark(
       node.name,
-      ["annotations": .object([DrainMark.key: "true"])],
+      ["annotations": .object([DrainAnnotation.key: "true"])],
       unschedulable: true
     )
   }
@@ -72,7 +72,7 @@ extension KubernetesAPI {
   package func uncordon(_ node: String) async throws {
     _ = try await mark(
       node,
-      ["annotations": .object([DrainMark.key: .null])],
+      ["annotations": .object([DrainAnnotation.key: .null])],
       unschedulable: .null
     )
   }

@@ -246,7 +246,7 @@ package struct NodeStatus: Sendable, Equatable, Codable {
         return "\(key)=\(taint["value"]?.string ?? ""):\(effect)"
       }
     )
-    isDrained = DrainMark.cordons(node)
+    isDrained = DrainAnnotation.cordons(node)
     let addresses = (status?["addresses"]?.array ?? [])
       .filter { $0["type"]?.string == "InternalIP" }.compactMap { $0["address"]?.string }
     internalIP = isDualStack ? addresses.joined(separator: ",") : addresses.first

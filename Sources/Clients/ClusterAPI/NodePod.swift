@@ -51,7 +51,7 @@ package struct NodePod: Sendable, Equatable {
   package let created: String
   /// The time at which the containers count as stable, having run clearly longer than before their
   /// last crashes; nil without crashes.
-  private let proven: Timestamp?
+  private let stableAt: Timestamp?
   /// Whether a container has the token of a service account.
   package let mountsToken: Bool
   /// The claims of its volumes: `NAMESPACE/NAME`.
@@ -67,7 +67,7 @@ package struct NodePod: Sendable, Equatable {
 
   /// Whether the pod is ready, and not just between two crashes.
   package func works(at now: Timestamp) -> Bool {
-    isReady && !isLeaving && proven ?? now <= now
+    isReady && !isLeaving && stableAt ?? now <= now
   }
 
   /// Whether the pod can run only on its current node, given the node-local claims `bound`.
@@ -77,9 +77,9 @@ package struct NodePod: Sendable, Equatable {
 
   /// Whether a drain evicts it.
   package var moves: Bool { !isFinished && !isBound && hasController }
-  /// Whether the pod has a readiness probe, and has stayed ready since the observation `former`.
-  package func awaitsProbe(since former: NodePod) -> Bool {
-    isProbed && isReady && readinessChanged == former.readinessChanged
+  /// Whether the pod has a readiness probe, and has stayed ready since the observation `previous`.
+  package func awaitsProbe(since previous: NodePod) -> Bool {
+    isProbed && isReady && readinessChanged == previous.readinessChanged
   }
   /// `default/web-1`.
   package var title: String { TerminalText.escape("\(namespace)/\(name)") }
@@ -130,7 +130,7 @@ package struct NodePod: Sendable, Equatable {
     isUnschedulable = (pod["status"]?["conditions"]?.array ?? []).contains {
       $0["type"] == "PodScheduled" && ($0["status"] == "False" || $0["reason"] == "Unschedulable")
     }
-    proven = containers.compactMap(Self.proof).max()
+    stableAt = containers.compactMap(Self.stableTime).max()
     mountsToken = (spec?["containers"]?.array ?? []).flatMap { $0["volumeMounts"]?.array ?? [] }
       .contains { $0["mountPath"] == "/var/run/secrets/kubernetes.io/serviceaccount" }
     claims = (spec?["volumes"]?.array ?? []).compactMap { [namespace] volume in
@@ -148,7 +148,7 @@ package struct NodePod: Sendable, Equatable {
   /// after ten minutes.
   ///
   /// One or two longer runs do not count as crashes, because the node may have gone down.
-  private static func proof(of container: JSONValue) -> Timestamp? {
+  private static func stableTime(of container: JSONValue) -> Timestamp? {
     func time(_ value: JSONValue?) -> Timestamp? { value?.string.flatMap(Timestamp.init(rfc3339:)) }
     let last: JSONValue? = container["lastState"]?["terminated"]
     guard let start = time(last?["startedAt"]), let end = time(last?["finishedAt"]) else {

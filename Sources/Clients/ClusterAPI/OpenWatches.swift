@@ -37,17 +37,17 @@ package struct OpenWatches: Sendable, Equatable {
     }
   }
 
-  /// Whether some client that had a watch in `former` has none.
-  package func isBelow(_ former: OpenWatches) -> Bool {
-    former.counts.contains { counts[$0.key, default: 0] < $0.value }
+  /// Whether some client that had a watch in `previous` has none.
+  package func isBelow(_ previous: OpenWatches) -> Bool {
+    previous.counts.contains { counts[$0.key, default: 0] < $0.value }
   }
 
   /// Describes the first count that differs; nil if none does.
   ///
   /// A higher count differs too, because new watches could hide missing ones.
-  package func difference(from former: OpenWatches) -> String? {
+  package func difference(from previous: OpenWatches) -> String? {
     for resource in Self.resources {
-      let (now, before) = (counts[resource] ?? 0, former.counts[resource] ?? 0)
+      let (now, before) = (counts[resource] ?? 0, previous.counts[resource] ?? 0)
       if now != before { return "\(now) watches of \(resource) instead of \(before)" }
     }
     return nil

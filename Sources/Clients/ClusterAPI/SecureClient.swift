@@ -247,7 +247,11 @@ package struct SecureClient: Sendable {
     } catch let failure as Failure {
       throw failure
     } catch {
-      throw Failure(.unreachable, "\(method) \(base)\(path)", why: ConnectionReason.text(of: error))
+      throw Failure(
+        .unreachable,
+        "\(method) \(base)\(path)",
+        why: ConnectionErrorText.text(of: error)
+      )
     }
   }
 }

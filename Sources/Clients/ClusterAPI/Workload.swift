@@ -23,7 +23,7 @@ package struct Workload: Sendable, Equatable {
   }
 
   /// Why a controller does not replace all pods by itself.
-  package enum Hold: String, Sendable {
+  package enum PauseReason: String, Sendable {
     case paused
     case onDelete = "OnDelete"
     case partition = "it has a partition"
@@ -37,7 +37,7 @@ package struct Workload: Sendable, Equatable {
   /// `deployment/web -n shop`.
   package let title: String
   package let path: String
-  package let hold: Hold?
+  package let hold: PauseReason?
   /// The labels that select its pods.
   package let podLabels: [String: String]
   /// How many pods it should have; 0 while it is being deleted.

@@ -17,7 +17,7 @@ package struct Authorities: Sendable, Equatable {
   package let variables: [String]
 
   /// Whether `path` is a directory.
-  package let isFolder: Bool
+  package let isDirectory: Bool
 
   /// The files and directories of common distributions.
   ///
@@ -42,7 +42,7 @@ package struct Authorities: Sendable, Equatable {
     for variable in variables {
       guard let path = environment[variable], !path.isEmpty else { continue }
       do {
-        return Self(path: path, variables: variables, isFolder: try isFolder(path))
+        return Self(path: path, variables: variables, isDirectory: try isDirectory(path))
       } catch {
         throw Failure(
           .invalidInput,
@@ -53,10 +53,10 @@ package struct Authorities: Sendable, Equatable {
       }
     }
     var seen: [String] = []
-    let folder = environment["SSL_CERT_DIR"].flatMap { $0.isEmpty ? nil : $0 }
-    for path in [folder].compactMap(\.self) + places {
+    let directory = environment["SSL_CERT_DIR"].flatMap { $0.isEmpty ? nil : $0 }
+    for path in [directory].compactMap(\.self) + places {
       do {
-        return Self(path: path, variables: variables, isFolder: try isFolder(path))
+        return Self(path: path, variables: variables, isDirectory: try isDirectory(path))
       } catch {
         seen.append("\(path) \(error.text)")
       }
@@ -76,10 +76,10 @@ package struct Authorities: Sendable, Equatable {
   }
 
   /// Returns whether `path` is a directory; throws if it has no certificates.
-  private static func isFolder(_ path: String) throws(Fault) -> Bool {
+  private static func isDirectory(_ path: String) throws(Fault) -> Bool {
     guard let kind = PathKind(at: path) else { throw Fault(text: "does not exist") }
-    let isFolder = kind == .folder
-    if isFolder {
+    let isDirectory = kind == .directory
+    if isDirectory {
       let names = (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
       guard names.contains(where: isHashed) else {
         throw Fault(text: "has no certificates that are named by their hashes")
@@ -92,7 +92,7 @@ package struct Authorities: Sendable, Equatable {
         throw Fault(text: "has no certificate")
       }
     }
-    return isFolder
+    return isDirectory
   }
 
   /// Whether OpenSSL finds a file of this name in a directory: `0a1b2c3d.0`.

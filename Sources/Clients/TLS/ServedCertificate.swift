@@ -72,7 +72,7 @@ package enum ServedCertificate {
     } catch let failure as Failure {
       throw failure
     } catch {
-      throw Failure(.unreachable, "no TLS at \(address)", why: ConnectionReason.text(of: error))
+      throw Failure(.unreachable, "no TLS at \(address)", why: ConnectionErrorText.text(of: error))
     }
   }
 }

@@ -33,7 +33,7 @@ package enum TrustError: Sendable, Equatable {
   /// in "the proxy http://proxy:3128".
   package func failure(
     host: String,
-    shown: ShownCertificate?,
+    shown: PeerCertificate?,
     proxy: String? = nil,
     authorities: Authorities,
     now: Timestamp

@@ -19,7 +19,7 @@ struct RootScript: Sendable, Equatable {
   ///
   /// So no command can read the rest of the script. It arrives as one compound command (`framed`):
   /// if the end is missing, that is a syntax error, and nothing runs.
-  static let program = RootScript(
+  static let script = RootScript(
     body: #"(eval "exec 3<&-; $(cat <&3)") 3<&0 </dev/null"#,
     parameters: []
   )

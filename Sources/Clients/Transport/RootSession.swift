@@ -46,7 +46,7 @@ struct RootSession: Sendable {
     options.teardownSequence = Self.teardown
     let configuration = Subprocess.Configuration(
       executable: launch.executable.hasPrefix("/")
-        ? .path(ForSubprocess.path(launch.executable)) : .name(launch.executable),
+        ? .path(SubprocessBridge.path(launch.executable)) : .name(launch.executable),
       arguments: Arguments(launch.arguments),
       environment: .inherit.updating(["SSH_ASKPASS_REQUIRE": "never"]),
       platformOptions: options
@@ -58,7 +58,7 @@ struct RootSession: Sendable {
         let result = try await Subprocess.run(
           configuration,
           input: .fileDescriptor(
-            ForSubprocess.descriptor(file.rawValue),
+            SubprocessBridge.descriptor(file.rawValue),
             closeAfterSpawningProcess: false
           ),
           output: .sequence,
@@ -101,7 +101,7 @@ struct RootSession: Sendable {
     writer: StandardInputWriter?,
     onLine: (String) async -> Void
   ) async throws -> SessionOutcome {
-    let (cues, cue) = AsyncStream.makeStream(of: Cue.self)
+    let (cues, cue) = AsyncStream.makeStream(of: OutputMarker.self)
     return try await withThrowingTaskGroup(of: Part.self) { group in
       group.addTask {
         var errors = ErrorText(token: token)
@@ -153,7 +153,7 @@ struct RootSession: Sendable {
     }
   }
 
-  private enum Cue: Sendable {
+  private enum OutputMarker: Sendable {
     case prompt
     case ready
   }
@@ -162,7 +162,7 @@ struct RootSession: Sendable {
   ///
   /// Without a password, it sends the input immediately. A second prompt means a wrong password.
   /// - Returns: whether the password was wrong.
-  private func feed(_ writer: StandardInputWriter, cues: AsyncStream<Cue>) async -> Bool {
+  private func feed(_ writer: StandardInputWriter, cues: AsyncStream<OutputMarker>) async -> Bool {
     var asked = false
     // If the process has already ended, its outcome has the reason.
     func finish() async { try? await writer.finish() }

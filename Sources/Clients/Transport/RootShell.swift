@@ -39,7 +39,7 @@ struct RootShell: Sendable {
     onLine: (String) async -> Void
   ) async throws -> ScriptResult {
     let outcome = try await session(
-      .program,
+      .script,
       input: .text(Array(RootScript.framed(script).utf8)),
       deadline: deadline,
       onLine: onLine
@@ -90,7 +90,7 @@ struct RootShell: Sendable {
         )
       }
       guard outcome.usesSudo else { throw await launcher.failure(of: outcome) }
-      switch SudoAnswer(outcome, host: host) {
+      switch SudoResponse(outcome, host: host) {
       case .passwordNeeded where password == nil: password = try await sudo.ask()
       case .wrongPassword(let failure):
         await sudo.refuse(failure)

@@ -6,14 +6,14 @@ import Values
 struct SSHArguments: Sendable {
   let destination: SSHDestination
   /// The private directory for the files below.
-  let folder: String
+  let directory: String
   var limits = SSHLimits()
 
-  var configFile: String { folder + "/config" }
-  var knownHostsFile: String { folder + "/known_hosts" }
+  var configFile: String { directory + "/config" }
+  var knownHostsFile: String { directory + "/known_hosts" }
   /// The name is short, because ssh first adds 17 bytes to it, and sun_path has room for 107.
-  var socket: String { folder + "/s" }
-  var log: String { folder + "/log" }
+  var socket: String { directory + "/s" }
+  var log: String { directory + "/log" }
 
   /// Seconds until an unused connection closes after a crash of Kubewright.
   private static let persistence = 20
@@ -23,10 +23,11 @@ struct SSHArguments: Sendable {
   /// ssh uses the first value of each option. Options before the operator's files are therefore
   /// fixed for every hop, and those after them are defaults. The ciphers are OpenSSH's defaults
   /// since 6.7, the fastest first.
-  func configuration(workingFolder: String) -> String {
+  func configuration(workingDirectory: String) -> String {
     let own: [String]
     if let file = destination.configFile {
-      let absolute = file.hasPrefix("/") || file.hasPrefix("~") ? file : "\(workingFolder)/\(file)"
+      let absolute =
+        file.hasPrefix("/") || file.hasPrefix("~") ? file : "\(workingDirectory)/\(file)"
       own = [absolute]
     } else {
       own = ["~/.ssh/config", "/etc/ssh/ssh_config"]

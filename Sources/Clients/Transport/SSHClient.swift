@@ -75,19 +75,19 @@ enum SSHClient {
 
 extension Failure {
   /// Explains why a command on this machine did not start.
-  static func cannotStart(_ program: String, _ error: SubprocessError, host: String) -> Failure {
+  static func cannotStart(_ binary: String, _ error: SubprocessError, host: String) -> Failure {
     guard error.code == .executableNotFound else {
       return Failure(
         .internalError,
         host: host,
-        "cannot run \(program)",
+        "cannot run \(binary)",
         why: String(describing: error)
       )
     }
     return Failure(
       .unreachable,
       host: host,
-      "\(program) is not installed on this machine",
+      "\(binary) is not installed on this machine",
       remedy: "install OpenSSH's client (package openssh-client or openssh-clients)"
     )
   }

@@ -13,7 +13,7 @@ actor SSHConnection {
   /// An open connection with its resources.
   private struct Live: Sendable {
     let arguments: SSHArguments
-    let folder: PrivateDirectory
+    let directory: PrivateDirectory
     let hold: ControlSocket
   }
 
@@ -130,19 +130,19 @@ actor SSHConnection {
         why: String(describing: Errno(rawValue: errno))
       )
     }
-    let folder = try PrivateDirectory()
+    let directory = try PrivateDirectory()
     let arguments = SSHArguments(
-      destination: destination.withPlainPaths(in: folder.path),
-      folder: folder.path,
+      destination: destination.withPlainPaths(in: directory.path),
+      directory: directory.path,
       limits: limits
     )
     let working = getcwd(nil, 0)
     defer { free(working) }
-    try folder.write(
-      arguments.configuration(workingFolder: working.map { String(cString: $0) } ?? "/"),
+    try directory.write(
+      arguments.configuration(workingDirectory: working.map { String(cString: $0) } ?? "/"),
       to: arguments.configFile
     )
-    return (arguments, folder)
+    return (arguments, directory)
   }
 
   private static func open(
@@ -151,11 +151,11 @@ actor SSHConnection {
     host: String,
     limits: SSHLimits
   ) async throws -> Live {
-    let (arguments, folder) = try prepare(destination, host: host, limits: limits)
-    if let line = pin?.knownHostsLine { try folder.write(line, to: arguments.knownHostsFile) }
+    let (arguments, directory) = try prepare(destination, host: host, limits: limits)
+    if let line = pin?.knownHostsLine { try directory.write(line, to: arguments.knownHostsFile) }
     var attempt = 1
     while true {
-      let (status, diagnosis) = try await start(arguments.master, arguments, folder, host: host)
+      let (status, diagnosis) = try await start(arguments.master, arguments, directory, host: host)
       if status?.isSuccess == true, let hold = ControlSocket(path: arguments.socket) {
         // Without free descriptors, swift-subprocess ends this process.
         guard OpenFileLimit.hasRoom(above: hold.descriptor) else {
@@ -167,7 +167,7 @@ actor SSHConnection {
             remedy: "raise it, and run the command again: ulimit -n 65536"
           )
         }
-        return Live(arguments: arguments, folder: folder, hold: hold)
+        return Live(arguments: arguments, directory: directory, hold: hold)
       }
       try await diagnosis.waitForRetry(after: status, attempt: attempt)
       attempt += 1
@@ -178,29 +178,29 @@ actor SSHConnection {
   static func start(
     _ words: [String],
     _ arguments: SSHArguments,
-    _ folder: PrivateDirectory,
+    _ directory: PrivateDirectory,
     host: String
   ) async throws -> (TerminationStatus?, SSHDiagnosis) {
     try await JumpHosts.shared.open(through: arguments.destination.jump) {
-      try await login(words, arguments, folder, host: host)
+      try await login(words, arguments, directory, host: host)
     }
   }
 
   private static func login(
     _ words: [String],
     _ arguments: SSHArguments,
-    _ folder: PrivateDirectory,
+    _ directory: PrivateDirectory,
     host: String
   ) async throws -> (TerminationStatus?, SSHDiagnosis) {
     // The log remains the master's standard error, so it also has the reason of a later failure.
-    try folder.write("", to: arguments.log)
+    try directory.write("", to: arguments.log)
     let log = try FileDescriptor.open(arguments.log, .writeOnly, options: [.append, .closeOnExec])
     let status = try await SSHClient.run(
       words,
       host: host,
       timeout: arguments.limits.login,
       error: .fileDescriptor(
-        ForSubprocess.descriptor(log.rawValue),
+        SubprocessBridge.descriptor(log.rawValue),
         closeAfterSpawningProcess: true
       )
     )
@@ -273,7 +273,7 @@ actor SSHConnection {
   func privateForward(to address: String, port: Int) async throws -> String {
     let arguments = try await connected().arguments
     let target = Self.target(address, port)
-    let socket = "\(arguments.folder)/\(Digest(of: target).short)"
+    let socket = "\(arguments.directory)/\(Digest(of: target).short)"
     if access(socket, F_OK) == 0 { return socket }
     let answer = try await SSHClient.ask(arguments.forward("\(socket):\(target)"), host: host)
     guard answer.status?.isSuccess == true else { throw refused(target, answer.text) }

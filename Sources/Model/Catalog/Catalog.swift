@@ -29,20 +29,20 @@ package struct Catalog: Sendable {
   /// Every supported minor, ascending.
   package var minors: [Minor] { (11...newest.minor.minor).map { Minor(1, $0) } }
 
-  /// Whether `program` accepts `--flag` at `minor`; `flag` is written without dashes.
-  package func has(flag: String, of program: ServerProgram, at minor: Minor) -> Bool {
-    table(of: program).has(flag, at: minor)
+  /// Whether `component` accepts `--flag` at `minor`; `flag` is written without dashes.
+  package func has(flag: String, of component: KubernetesComponent, at minor: Minor) -> Bool {
+    table(of: component).has(flag, at: minor)
   }
 
-  /// Every flag that `program` accepts at `minor`, without dashes.
-  package func flags(of program: ServerProgram, at minor: Minor) -> Set<String> {
-    table(of: program).names(at: minor)
+  /// Every flag that `component` accepts at `minor`, without dashes.
+  package func flags(of component: KubernetesComponent, at minor: Minor) -> Set<String> {
+    table(of: component).names(at: minor)
   }
 
-  /// Returns when `--flag` was added and removed; nil if no supported minor of `program` accepts
+  /// Returns when `--flag` was added and removed; nil if no supported minor of `component` accepts
   /// it.
-  package func record(flag: String, of program: ServerProgram) -> FlagRecord? {
-    table(of: program).records[flag]
+  package func record(flag: String, of component: KubernetesComponent) -> FlagRecord? {
+    table(of: component).records[flag]
   }
 
   /// Whether the configuration kind has a field at `minor`.
@@ -81,13 +81,13 @@ package struct Catalog: Sendable {
   /// Returns the value that earlier versions of Kubewright used at `minor`; nil if it is the same.
   ///
   /// Caches, mirrors and bundles without internet access may have only that version.
-  package func former(_ key: FactKey, at minor: Minor) -> String? {
-    formerValues(key, at: minor).first
+  package func previous(_ key: FactKey, at minor: Minor) -> String? {
+    previousValues(key, at: minor).first
   }
 
   /// Returns all values that earlier versions of Kubewright used at `minor`, newest first.
-  package func formerValues(_ key: FactKey, at minor: Minor) -> [String] {
-    key.steps.last { Minor(1, $0.since) <= minor }?.former ?? []
+  package func previousValues(_ key: FactKey, at minor: Minor) -> [String] {
+    key.steps.last { Minor(1, $0.since) <= minor }?.previous ?? []
   }
 
   /// Returns the fact's values at all supported minors.
@@ -121,13 +121,15 @@ package struct Catalog: Sendable {
     SpanTable.proxyModes.names(at: minor)
   }
 
-  private func table(of program: ServerProgram) -> SpanTable { SettingNames.flags(program).table }
+  private func table(of component: KubernetesComponent) -> SpanTable {
+    SettingNames.flags(component).table
+  }
 
   private func table(of kind: ConfigKind) -> SpanTable { SettingNames.fields(kind).table }
 }
 
 /// The Kubernetes components whose flags the catalog has.
-package enum ServerProgram: String, Sendable, CaseIterable, Codable {
+package enum KubernetesComponent: String, Sendable, CaseIterable, Codable {
   case apiServer = "kube-apiserver"
   case controllerManager = "kube-controller-manager"
   case scheduler = "kube-scheduler"

@@ -4,7 +4,7 @@ package import Values
 
 /// The flags, fields or feature gates that a component accepts, in all supported minors.
 package enum SettingNames: Sendable, Hashable {
-  case flags(ServerProgram)
+  case flags(KubernetesComponent)
   /// etcd's flags by etcd minor version, as of its last patch release.
   case etcdFlags
   /// Configuration fields, with dots between levels.
@@ -13,7 +13,7 @@ package enum SettingNames: Sendable, Hashable {
   case featureGates
 
   /// Why a minor does not have a name.
-  package enum Absence: Sendable, Equatable {
+  package enum MissingReason: Sendable, Equatable {
     /// This minor is the first without the setting.
     case removed(in: Minor)
     case added(in: Minor)
@@ -23,7 +23,7 @@ package enum SettingNames: Sendable, Hashable {
 
   /// Returns why `minor` lacks the setting; nil if it has the setting or, without a minor, if any
   /// minor has it.
-  package func absence(of name: String, at minor: Minor?) -> Absence? {
+  package func absence(of name: String, at minor: Minor?) -> MissingReason? {
     guard let record = table.records[name] else {
       let names = minor.map(table.names(at:)) ?? Set(table.records.keys)
       return .unknown(nearest: NearestSpelling.of(name, among: names))

@@ -33,7 +33,7 @@ extension SettingNames {
 
   var types: [String: SettingType] {
     switch self {
-    case .flags(let program): TypeTable.standard.sections[program.rawValue] ?? [:]
+    case .flags(let component): TypeTable.standard.sections[component.rawValue] ?? [:]
     case .etcdFlags: TypeTable.standard.sections["etcd"] ?? [:]
     case .fields(let kind): TypeTable.standard.sections[kind.rawValue] ?? [:]
     case .featureGates: [:]

@@ -14,7 +14,7 @@ package struct Conversion: Sendable {
     /// The hosts, for files that list none.
     package var logins: [SSHSpec] = []
     /// The first file's directory with a final slash; empty if the spec is beside the file.
-    package var folder = ""
+    package var directory = ""
     /// The installer; if nil, k3s or RKE2 is detected from the keys and paths.
     package var tool: RancherTool?
     /// Returns the path of an SSH key as the spec should have it.
@@ -65,13 +65,13 @@ package struct Conversion: Sendable {
     }
     guard let root = documents.first else { throw Self.unknown(inputs) }
     let tool = try kind.init(documents: documents, files: inputs)
-    var draft = Draft()
+    var draft = SpecDraft()
     // The spec's default is stricter for old releases, and the cluster's pods must keep starting.
-    draft.set(Draft.controlPlane["podSecurity"], "privileged")
+    draft.set(SpecDraft.controlPlane["podSecurity"], "privileged")
     Self.setRelease(tool.version, chosen: choices.release, root: root, &draft)
     try Task.checkCancellation()
     try tool.convert(into: &draft, choices: choices)
-    NetworkConverter.withdrawFormerDNS(in: &draft)
+    NetworkConverter.withdrawPreviousDNS(in: &draft)
     PodNetworkConverter.warnOfCalicosDataPlane(at: root, in: &draft)
     let pki = SpecPath("pki")
     let hasLifetimes: Bool = draft.has(pki["leafHours"]) || draft.has(pki["authorityHours"])
@@ -84,7 +84,9 @@ package struct Conversion: Sendable {
     )
     let own = tool.name?.text.map(Self.label)
     let cluster = choices.name ?? own ?? "my-cluster"
-    if let name = tool.name, own == cluster { draft.ledger.carry(name, as: .string(cluster)) }
+    if let name = tool.name, own == cluster {
+      draft.sourceSettings.carry(name, as: .string(cluster))
+    }
     draft.leaveOut(tool.name, "the cluster's name is \(cluster)")
     func check(_ spec: JSONValue) -> [Diagnostic] {
       Task.isCancelled ? [] : SpecReader.allErrors(in: SpecText.text(name: cluster, spec: spec))
@@ -102,7 +104,7 @@ package struct Conversion: Sendable {
     }
     if !hosts.isEmpty { spec = spec.merging(["hosts": .array(hosts)]) }
     keyFiles = hosts.compactMap { $0["ssh"]?["identityFile"]?.string }
-    for document in documents { draft.ledger.close(document) }
+    for document in documents { draft.sourceSettings.close(document) }
     let others: [Diagnostic] = unread.map {
       var note = Diagnostic(
         .warning,
@@ -112,10 +114,10 @@ package struct Conversion: Sendable {
       note.isOmission = true
       return note
     }
-    notes = (draft.ledger.notes + others).sorted { $0.position < $1.position }
+    notes = (draft.sourceSettings.notes + others).sorted { $0.position < $1.position }
     files = draft.files
     privateFiles = draft.files.keys.filter { !draft.publicFiles.contains($0) }.sorted()
-    let sorted = NoteSummary(notes, topics: draft.ledger.topics)
+    let sorted = NoteSummary(notes, topics: draft.sourceSettings.topics)
     summary = sorted.condensed + sorted.overview(at: root.position)
     let lifetime: [String] = hasLifetimes ? [] : ["pki.hostHours: \(SpecExample.hostHoursNote)"]
     let comments: [String] =
@@ -141,7 +143,7 @@ package struct Conversion: Sendable {
     _ source: Source?,
     chosen: KubernetesVersion?,
     root: Source,
-    _ draft: inout Draft
+    _ draft: inout SpecDraft
   ) {
     let text = String((source?.text ?? "").prefix { $0 != "+" })
     let exact = KubernetesVersion(text)

@@ -16,7 +16,8 @@ struct NoteSummary {
   /// `topics` has a short label for each routine message.
   init(_ notes: [Diagnostic], topics: [String: String]) {
     func topic(_ note: Diagnostic) -> String? {
-      note.message.hasSuffix(Draft.ownWay) ? "keys that only the tool needs" : topics[note.message]
+      note.message.hasSuffix(SpecDraft.ownWay)
+        ? "keys that only the tool needs" : topics[note.message]
     }
     func rank(_ note: Diagnostic) -> Int {
       note.severity == .note ? 2 : note.isOmission ? 0 : 1

@@ -34,7 +34,7 @@ enum Secrets {
     user: String,
     password: String,
     from sources: [Source?],
-    in draft: inout Draft
+    in draft: inout SpecDraft
   ) {
     let passwordFile = draft.file("\(name).password", password)
     draft.set(

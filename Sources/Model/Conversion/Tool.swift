@@ -20,7 +20,7 @@ protocol Tool {
   var name: Source? { get }
   var version: Source? { get }
 
-  func convert(into draft: inout Draft, choices: Conversion.Choices) throws
+  func convert(into draft: inout SpecDraft, choices: Conversion.Choices) throws
 }
 
 extension Tool {
@@ -47,16 +47,16 @@ package struct InputFile: Sendable {
   package let path: String
   package var text: String
   /// Its path inside the directory that the user named; nil if the user named the file itself.
-  package let pathInFolder: String?
+  package let pathInDirectory: String?
 
-  package init(path: String, text: String, pathInFolder: String? = nil) {
+  package init(path: String, text: String, pathInDirectory: String? = nil) {
     self.path = path
     self.text = text
-    self.pathInFolder = pathInFolder
+    self.pathInDirectory = pathInDirectory
   }
 
   var mayBeYAML: Bool {
-    pathInFolder == nil || [".yaml", ".yml", ".json"].contains { path.hasSuffix($0) }
+    pathInDirectory == nil || [".yaml", ".yml", ".json"].contains { path.hasSuffix($0) }
   }
 
   /// Whether the file looks like INI or TOML, so that an error of the YAML parser would mislead.
@@ -68,7 +68,7 @@ package struct InputFile: Sendable {
   /// - Throws: `Failure` (`invalidInput`).
   func yaml() throws -> [YAMLNode] {
     var documents: [YAMLNode] = []
-    do throws(YAMLFault) {
+    do throws(YAMLError) {
       var reader = try YAMLReader(text, file: path)
       while let node = try reader.next() {
         if let fault = node.strayCharacter { throw fault }

@@ -17,8 +17,8 @@ package struct APIObject: Sendable, Equatable {
   package var passwords: [Sensitive] = []
   /// The decrypted values of its chart.
   package var decrypted: [Sensitive] = []
-  /// The lines that plans may show if the object has `PublicLines.mark`.
-  package var publicLines = PublicLines()
+  /// The lines that plans may show if the object has `NonSecretLines.mark`.
+  package var publicLines = NonSecretLines()
   /// JSON pointers to the fields that keep their live values.
   package var ignoredFields: [String] = []
 

@@ -62,10 +62,10 @@ package enum LastApplied {
     guard case .array(let items) = new, case .array(let found)? = present else { return new }
     return .array(
       items.map { item in
-        guard let former = last?.array.first(where: { isSame($0, item) }),
+        guard let previous = last?.array.first(where: { isSame($0, item) }),
           let live = found.first(where: { isSame($0, item) })
         else { return item }
-        return complete(item, last: former, present: live, isItem: true)
+        return complete(item, last: previous, present: live, isItem: true)
       }
     )
   }

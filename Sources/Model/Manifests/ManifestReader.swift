@@ -17,7 +17,7 @@ package enum ManifestReader {
     var objects: [APIObject] = []
     var faults: [Diagnostic] = []
     let reason = "From \(file)."
-    do throws(YAMLFault) {
+    do throws(YAMLError) {
       var reader = try YAMLReader(manifest: text, file: file)
       while let root = try reader.next() {
         if root.isNull { continue }
@@ -42,7 +42,7 @@ package enum ManifestReader {
   /// Returns the first document of a YAML text, such as a configuration file; nil if the text is
   /// not YAML.
   package static func document(_ text: String) -> JSONValue? {
-    do throws(YAMLFault) {
+    do throws(YAMLError) {
       var reader = try YAMLReader(manifest: text, file: "")
       return try reader.next()?.value
     } catch {

@@ -15,17 +15,17 @@ struct ObjectMask {
   private let object: APIObject
   private let redactor: Redactor
   /// The lines that plans may show; nil unless either version may contain decrypted values.
-  private let publicLines: PublicLines?
+  private let publicLines: NonSecretLines?
 
   private static let secretFields = ["data", "stringData"]
 
   init(_ object: APIObject, replacing old: JSONValue? = nil) {
     self.object = object
     redactor = Redactor(object.passwords)
-    if PublicLines.isMarked(object.content) {
+    if NonSecretLines.isMarked(object.content) {
       publicLines = object.publicLines
     } else {
-      publicLines = PublicLines.isMarked(old) ? PublicLines(of: [object.content]) : nil
+      publicLines = NonSecretLines.isMarked(old) ? NonSecretLines(of: [object.content]) : nil
     }
   }
 
@@ -97,11 +97,12 @@ struct ObjectMask {
       let alike = left.filter {
         before[$0]["name"] == item["name"] && place($0, in: before) == here
       }
-      let former = alike.first { before[$0] == item } ?? alike.first { !after.contains(before[$0]) }
-      left.removeAll { $0 == former }
+      let previous =
+        alike.first { before[$0] == item } ?? alike.first { !after.contains(before[$0]) }
+      left.removeAll { $0 == previous }
       let model = item["name"] == nil ? item : own.first { $0["name"] == item["name"] }
-      let masked = mask((former.map { before[$0] }, item), wanted: model, at: here)
-      if let former { old[former] = masked.old ?? .null }
+      let masked = mask((previous.map { before[$0] }, item), wanted: model, at: here)
+      if let previous { old[previous] = masked.old ?? .null }
       new[index] = masked.new ?? .null
     }
     for index in left {

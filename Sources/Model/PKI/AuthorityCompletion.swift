@@ -18,7 +18,7 @@ extension PKIRun {
       present[name] = try reading.certificate(PKIPath.certificate(name))
     }
     let user = try cluster.pki.userAuthorities.map {
-      try UserAuthorities(folder: $0).read(present: present)
+      try UserAuthorities(directory: $0).read(present: present)
     }
     var authorities: [AuthorityName: Authority] = [:]
     var keys: [AuthorityName: SigningKey] = [:]
@@ -107,7 +107,7 @@ extension PKIRun {
         remedy: remedy
       )
     }
-    guard try PKIReading.facts(of: authority.certificate, path: path).isAuthority else {
+    guard try PKIParser.facts(of: authority.certificate, path: path).isAuthority else {
       throw fail("it may not sign certificates", "use a certificate with CA:TRUE")
     }
     // Some TLS libraries do not accept an intermediate as a trust anchor.

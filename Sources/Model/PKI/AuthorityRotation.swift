@@ -38,7 +38,7 @@ extension PKIPath {
   static let identity = "authorities/identity"
 }
 
-extension PKIReading {
+extension PKIParser {
   /// Returns the unexpired CA certificates that are trusted in addition to the signing CA.
   func otherAuthorities(at now: Date) throws -> [AuthorityName: [String]] {
     var others: [AuthorityName: [String]] = [:]
@@ -65,7 +65,7 @@ extension PKIReading {
 extension PKIStore {
   /// Returns the digest that identifies the cluster to its hosts; nil without a CA.
   package func owner() throws -> Digest? {
-    let reading = PKIReading(files: files)
+    let reading = PKIParser(files: files)
     if let identity = try reading.identity() { return identity }
     return try reading.certificate(PKIPath.certificate(.cluster)).map { Digest(of: $0.pem) }
   }
@@ -76,7 +76,7 @@ extension PKIStore {
   }
 
   package func expiredAuthorities(isReplaced: Bool) throws -> [AuthorityName] {
-    let reading = PKIReading(files: files)
+    let reading = PKIParser(files: files)
     let now = issuance.now()
     return try AuthorityName.allCases.filter { name in
       let path = isReplaced ? PKIPath.old(name, "crt") : PKIPath.certificate(name)
@@ -87,7 +87,7 @@ extension PKIStore {
   /// Creates a new CA, or uses the user's next CA, and trusts it alongside the current CA.
   /// - Throws: `Failure` (`invalidInput`) if the CA is the user's own, and there is no next one.
   package func trustNew(_ name: AuthorityName, in cluster: ClusterSpec) throws {
-    let reading = PKIReading(files: files)
+    let reading = PKIParser(files: files)
     guard let present = try reading.certificate(PKIPath.certificate(name)) else {
       throw Failure(
         .state,
@@ -133,8 +133,8 @@ extension PKIStore {
     in cluster: ClusterSpec,
     after present: ParsedCertificate
   ) throws -> ParsedCertificate? {
-    guard let folder = cluster.pki.userAuthorities,
-      let next = try UserAuthorities(folder: folder).next(name),
+    guard let directory = cluster.pki.userAuthorities,
+      let next = try UserAuthorities(directory: directory).next(name),
       next.certificate.certificate != present.certificate
     else { return nil }
     let authority = Authority(name: name, certificate: next.certificate, key: next.key)
@@ -170,7 +170,7 @@ extension PKIStore {
 
   /// Stops trusting the old CA, and deletes its key.
   package func distrustOld(_ name: AuthorityName) throws {
-    if let old = try PKIReading(files: files).certificate(PKIPath.old(name, "crt")) {
+    if let old = try PKIParser(files: files).certificate(PKIPath.old(name, "crt")) {
       try files.commit([.open(PKIPath.retired(name, Digest(of: old.pem)), old.pem)])
     }
     try files.remove([PKIPath.old(name, "crt"), PKIPath.old(name, "key")])

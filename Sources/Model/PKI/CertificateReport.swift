@@ -75,7 +75,7 @@ package struct CertificateReport: Sendable, Equatable {
     signer: ParsedCertificate?,
     now: Date
   ) throws -> Row {
-    let facts = try PKIReading.facts(of: certificate, path: "the certificate \(name)")
+    let facts = try PKIParser.facts(of: certificate, path: "the certificate \(name)")
     return Row(
       name: name,
       authority: authority,
@@ -86,7 +86,7 @@ package struct CertificateReport: Sendable, Equatable {
   }
 
   private static func parse(_ credential: Credential, _ name: String) throws -> ParsedCertificate {
-    try PKIReading.certificate(
+    try PKIParser.certificate(
       Array(credential.certificate.utf8),
       path: "the certificate \(name)"
     )

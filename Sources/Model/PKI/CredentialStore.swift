@@ -32,7 +32,7 @@ package protocol CredentialStore: Sendable {
   func hasExpired(authority: String) -> Bool
   /// Stores the credentials recovered from the hosts. `draft` then makes new CAs, which are trusted
   /// beside the lost ones.
-  func takeOver(_ found: SurvivingKeys) throws
+  func takeOver(_ found: RecoveredKeys) throws
   /// Makes all hosts use certificates of the new CAs.
   func removeBorrowedLeaves() throws
   func distrustLostAuthorities() throws
@@ -51,13 +51,13 @@ package protocol CredentialStore: Sendable {
   func signWithNewTokenKey() throws
   func removeOldTokenKey() throws
 
-  // Support for restores; `folder` contains the unpacked backup.
+  // Support for restores; `directory` contains the unpacked backup.
 
   /// Returns nil if the backup is from another cluster.
-  func heldKeys(withBackup folder: String?) throws -> HeldKeys?
+  func heldKeys(withBackup directory: String?) throws -> AvailableKeys?
 
   /// Gives these retired keys to the API servers again, until the next rotation.
-  func recallEncryptionKeys(named names: Set<String>, withBackup folder: String?) throws
+  func recallEncryptionKeys(named names: Set<String>, withBackup directory: String?) throws
 }
 
 extension PKIStore: CredentialStore {}

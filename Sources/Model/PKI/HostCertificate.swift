@@ -17,17 +17,17 @@ package struct HostCertificate: Sendable {
   /// A warning if less than a third of its lifetime is left.
   package let warning: Failure?
 
-  /// Reads `HOST.crt` and `HOST.key` in `folder`.
+  /// Reads `HOST.crt` and `HOST.key` in `directory`.
   /// - Throws: `Failure` (`invalidInput`) if a file is missing or damaged, if the key belongs to
   ///   another certificate, or if the certificate is not valid at `now`.
-  package init(of host: String, in folder: String, now: Date = Date()) throws {
-    let (path, keyPath) = ("\(folder)/\(host).crt", "\(folder)/\(host).key")
+  package init(of host: String, in directory: String, now: Date = Date()) throws {
+    let (path, keyPath) = ("\(directory)/\(host).crt", "\(directory)/\(host).key")
     func fault(_ what: String, _ remedy: String) -> Failure {
       Failure(.invalidInput, host: host, what, remedy: remedy)
     }
     func read(_ path: String) throws -> [UInt8] {
       if let bytes = try PKIFiles.readNamed(path) { return bytes }
-      throw fault("\(path) is missing", "save the host's certificate and its key in \(folder)")
+      throw fault("\(path) is missing", "save the host's certificate and its key in \(directory)")
     }
     let (text, secret) = (try read(path), try read(keyPath))
     guard let certificate = try? ParsedCertificate(pem: text) else {
@@ -48,7 +48,7 @@ package struct HostCertificate: Sendable {
         "save the certificate and the key that belong together"
       )
     }
-    let facts = try PKIReading.facts(of: certificate, path: path)
+    let facts = try PKIParser.facts(of: certificate, path: path)
     let end = facts.notAfter.ISO8601Format()
     let renewal = "save a new certificate there, and run `kubewright up`"
     guard now < facts.notAfter else { throw fault("\(path) expired on \(end)", renewal) }

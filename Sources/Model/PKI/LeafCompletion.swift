@@ -102,7 +102,7 @@ extension PKIRun {
     if let present {
       if let key {
         let path = files.absolute(PKIPath.certificate(request.name))
-        let facts = try PKIReading.facts(of: present, path: path)
+        let facts = try PKIParser.facts(of: present, path: path)
         hasExpired = facts.notAfter <= issuance.now()
         faults = LeafCheck.faults(
           of: present,
@@ -122,9 +122,9 @@ extension PKIRun {
           }
           return .valid(Credential(certificate: present.pem, key: key.pem), renewal: renewal)
         }
-        let former = facts.names.map(SubjectName.init)
-        if request.keepsNames, authority.key != nil, !Set(request.names).isSubset(of: former) {
-          request.names += former.filter { !request.names.contains($0) }
+        let previous = facts.names.map(SubjectName.init)
+        if request.keepsNames, authority.key != nil, !Set(request.names).isSubset(of: previous) {
+          request.names += previous.filter { !request.names.contains($0) }
         }
         // Anyone who copied the previous CA's key may have this key too.
         needsKey =

@@ -12,7 +12,7 @@ import Foundation
 #endif
 
 /// The credentials that remain on the hosts after a cluster's state directory is lost.
-package struct SurvivingKeys: Sendable {
+package struct RecoveredKeys: Sendable {
   /// The digest that identifies the cluster to its hosts.
   package let owner: Digest
   /// The certificates that control planes trust, each in PEM.
@@ -53,7 +53,7 @@ extension PKIPath {
   }
 }
 
-extension PKIReading {
+extension PKIParser {
   /// Returns the paths of the lost CAs, except any CA that the user still has.
   func lostAuthorities(_ name: AuthorityName) throws -> [String] {
     let present: String? = try certificate(PKIPath.certificate(name)).map {
@@ -118,8 +118,8 @@ extension PKIStore {
     return found.map { $0.certificate.notValidAfter <= issuance.now() } ?? false
   }
 
-  package func takeOver(_ found: SurvivingKeys) throws {
-    let account: SigningKey = try PKIReading.key(
+  package func takeOver(_ found: RecoveredKeys) throws {
+    let account: SigningKey = try PKIParser.key(
       found.tokenKey.reveal(),
       path: "sa.key of the control planes"
     )
@@ -134,7 +134,7 @@ extension PKIStore {
     for name in AuthorityName.allCases {
       for text in found.authorities[name] ?? [] {
         let path: String = "the \(name.rawValue) CA of the control planes"
-        let pem: String = try PKIReading.certificate(Array(text.utf8), path: path).pem
+        let pem: String = try PKIParser.certificate(Array(text.utf8), path: path).pem
         new.append(.open(PKIPath.lost(name, Digest(of: pem)), pem))
       }
     }
@@ -156,7 +156,7 @@ extension PKIStore {
   }
 
   package func distrustLostAuthorities() throws {
-    let reading = PKIReading(files: files)
+    let reading = PKIParser(files: files)
     for name in AuthorityName.allCases {
       for lost in try reading.lostAuthorities(name).compactMap(reading.certificate) {
         try files.commit([.open(PKIPath.retired(name, Digest(of: lost.pem)), lost.pem)])

@@ -13,7 +13,7 @@ import Foundation
 enum PKIPath {
   static let serviceAccountKey = "service-account.key"
   static let encryption = "encryption"
-  static let folders = ["", "authorities", "keys", "certs", "csr", encryption]
+  static let directories = ["", "authorities", "keys", "certs", "csr", encryption]
 
   static func key(_ name: AuthorityName) -> String { "authorities/\(name.rawValue).key" }
   static func certificate(_ name: AuthorityName) -> String { "authorities/\(name.rawValue).crt" }
@@ -100,20 +100,20 @@ struct PKIFiles: Sendable {
   }
 
   /// Returns the sorted names in a directory; none if it does not exist.
-  func names(in folder: String) throws -> [String] {
-    try DirectoryListing.names(in: absolute(folder))
+  func names(in directory: String) throws -> [String] {
+    try DirectoryListing.names(in: absolute(directory))
   }
 
   /// Creates the directories, restores the modes of directories and keys, and removes temporary files.
   func prepare() throws {
-    for folder in PKIPath.folders {
-      let path = absolute(folder)
+    for directory in PKIPath.directories {
+      let path = absolute(directory)
       if mkdir(path, 0o700) != 0 {
         guard errno == EEXIST else { throw failure("create", path) }
       }
       StateOwner.keep(path)
       guard chmod(path, 0o700) == 0 else { throw failure("set the mode of", path) }
-      for name in try names(in: folder) {
+      for name in try names(in: directory) {
         if name.hasSuffix(".tmp") {
           guard unlink("\(path)/\(name)") == 0 else { throw failure("remove", "\(path)/\(name)") }
         } else if name.hasSuffix(".key") || name.hasSuffix(".retired") {

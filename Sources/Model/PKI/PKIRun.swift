@@ -29,7 +29,7 @@ struct PKIRun {
     self.issuance = issuance
   }
 
-  var reading: PKIReading { PKIReading(files: files) }
+  var reading: PKIParser { PKIParser(files: files) }
 
   mutating func complete() async throws -> PKIOutcome {
     let authorities = try await completeAuthorities()

@@ -15,12 +15,12 @@ extension PKIStore {
     serviceAccountKey: Sensitive,
     encryptionKeys: [EncryptionKey] = []
   ) throws {
-    let account = try PKIReading.key(serviceAccountKey.reveal(), path: "the service account key")
+    let account = try PKIParser.key(serviceAccountKey.reveal(), path: "the service account key")
     var new: [NewFile] = [.secret(PKIPath.serviceAccountKey, account.pem)]
     for (name, authority) in authorities.sorted(by: { $0.key.rawValue < $1.key.rawValue }) {
       let path = "the \(name.rawValue) CA"
-      let certificate = try PKIReading.certificate(Array(authority.certificate.utf8), path: path)
-      let present = try PKIReading(files: files).certificate(PKIPath.certificate(name))
+      let certificate = try PKIParser.certificate(Array(authority.certificate.utf8), path: path)
+      let present = try PKIParser(files: files).certificate(PKIPath.certificate(name))
       guard present == nil || present?.certificate == certificate.certificate else {
         throw Failure(
           .state,
@@ -29,7 +29,7 @@ extension PKIStore {
         )
       }
       if let secret = authority.key {
-        let key = try PKIReading.key(secret.reveal(), path: "the key of \(path)")
+        let key = try PKIParser.key(secret.reveal(), path: "the key of \(path)")
         guard key.publicKey == certificate.certificate.publicKey else {
           throw Failure(
             .state,

@@ -44,7 +44,7 @@ package struct PKIStore: Sendable {
   ///
   /// Expired ones stay: `draft` replaces them too, and reports that they had expired.
   package func removeCertificates(_ leaves: [LeafName]) throws {
-    let reading = PKIReading(files: files)
+    let reading = PKIParser(files: files)
     let paths = leaves.map { PKIPath.certificate($0) }.filter { path in
       let present = try? reading.certificate(path)
       return present.map { $0.certificate.notValidAfter > issuance.now() } ?? true
@@ -66,7 +66,7 @@ package struct PKIStore: Sendable {
   /// missing leaves and the key of the user's CA.
   /// - Throws: `Failure` (`state`) if the directory has no keys, or a file is damaged.
   package func load(cluster: ClusterSpec) async throws -> PKIOutcome {
-    let reading = PKIReading(files: files)
+    let reading = PKIParser(files: files)
     var authorities: [AuthorityName: Credential] = [:]
     for name in AuthorityName.allCases {
       guard let certificate = try reading.certificate(PKIPath.certificate(name)) else { continue }

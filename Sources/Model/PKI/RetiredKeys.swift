@@ -3,7 +3,7 @@
 package import Values
 
 /// The keys and CAs with which a state directory can recognize and decrypt etcd data of any age.
-package struct HeldKeys: Sendable, Equatable {
+package struct AvailableKeys: Sendable, Equatable {
   /// The names of the encryption keys that API servers currently have.
   package var active: Set<String>
   /// The names of the keys that a rotation has retired, or that only the backup has.
@@ -32,10 +32,10 @@ extension PKIStore {
     let key: EncryptionKey
   }
 
-  package func heldKeys(withBackup folder: String?) throws -> HeldKeys? {
-    let backup: PKIStore? = folder.map { PKIStore(directory: "\($0)/pki") }
+  package func heldKeys(withBackup directory: String?) throws -> AvailableKeys? {
+    let backup: PKIStore? = directory.map { PKIStore(directory: "\($0)/pki") }
     if let backup, try backup.owner() != owner() { return nil }
-    let reading = PKIReading(files: files)
+    let reading = PKIParser(files: files)
     let active: [EncryptionKey] = try reading.encryptionKeys()
     let others: [EncryptionKey] = try (storedKeys() + (backup?.storedKeys() ?? [])).map(\.key)
     // Earlier versions of Kubewright reused a name after a restore from an old backup.
@@ -44,16 +44,17 @@ extension PKIStore {
     }.map(\.name)
     let certificates: [Digest] = try files.names(in: "authorities").filter { $0.hasSuffix(".crt") }
       .compactMap { try reading.certificate("authorities/\($0)") }.map { Digest(of: $0.pem) }
-    return HeldKeys(
+    return AvailableKeys(
       active: Set(active.map(\.name)).subtracting(ambiguous),
       retired: Set(others.map(\.name)).subtracting(active.map(\.name) + ambiguous),
       authorities: Set(certificates + [try owner()].compactMap(\.self))
     )
   }
 
-  package func recallEncryptionKeys(named names: Set<String>, withBackup folder: String?) throws {
-    let backup: PKIStore? = folder.map { PKIStore(directory: "\($0)/pki") }
-    let active: [String] = try PKIReading(files: files).encryptionKeys().map(\.name)
+  package func recallEncryptionKeys(named names: Set<String>, withBackup directory: String?) throws
+  {
+    let backup: PKIStore? = directory.map { PKIStore(directory: "\($0)/pki") }
+    let active: [String] = try PKIParser(files: files).encryptionKeys().map(\.name)
     for name in names.subtracting(active).sorted() {
       let own: [StoredKey] = try storedKeys()
       let retired: StoredKey? = own.first { $0.key.name == name }
@@ -72,7 +73,7 @@ extension PKIStore {
       try files.numbers(with: ".key").map { ($0, PKIPath.encryptionKey($0)) }
       + files.numbers(with: ".retired").map { ($0, PKIPath.retiredEncryptionKey($0)) }
     return try paths.map { number, path in
-      let key: EncryptionKey = try PKIReading(files: files).encryptionKey(number, at: path)
+      let key: EncryptionKey = try PKIParser(files: files).encryptionKey(number, at: path)
       return StoredKey(number: number, key: key)
     }
   }

@@ -18,7 +18,7 @@ extension PKIPath {
   static let lostServiceAccountKeys: String = "service-account.lost.pub"
 }
 
-extension PKIReading {
+extension PKIParser {
   /// Returns the public keys that verify tokens in addition to the current key.
   func otherTokenKeys() throws -> [String] {
     let lost: [UInt8]? = try files.read(PKIPath.lostServiceAccountKeys)
@@ -39,7 +39,7 @@ extension PKIStore {
 
   /// Returns the public keys whose tokens are valid.
   package func tokenKeys() throws -> [String] {
-    let reading = PKIReading(files: files)
+    let reading = PKIParser(files: files)
     guard let present = try reading.key(PKIPath.serviceAccountKey) else { return [] }
     return try [present.publicKeyPEM] + reading.otherTokenKeys()
   }

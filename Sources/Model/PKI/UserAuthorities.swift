@@ -7,7 +7,7 @@ import Values
 /// Kubewright only reads it, and copies no keys from it to the state directory. `ca.next.crt` and
 /// `ca.next.key` replace `ca.crt` and `ca.key`.
 struct UserAuthorities: Sendable {
-  let folder: String
+  let directory: String
 
   struct Entry: Sendable {
     var certificate: ParsedCertificate
@@ -32,7 +32,7 @@ struct UserAuthorities: Sendable {
     else {
       throw Failure(
         .state,
-        "\(folder) has no CA certificate",
+        "\(directory) has no CA certificate",
         remedy: "put ca.crt there (or etcd-ca.crt, front-proxy-ca.crt), and ca.key if Kubewright "
           + "should sign certificates; or remove pki.userAuthorities from the spec"
       )
@@ -45,7 +45,7 @@ struct UserAuthorities: Sendable {
 
   private func entry(_ name: AuthorityName, suffix: String) throws -> Entry? {
     for base in Self.bases(of: name) {
-      if let entry = try entry("\(folder)/\(base)\(suffix)") { return entry }
+      if let entry = try entry("\(directory)/\(base)\(suffix)") { return entry }
     }
     return nil
   }
@@ -61,7 +61,7 @@ struct UserAuthorities: Sendable {
   private func entry(_ base: String) throws -> Entry? {
     let certificatePath = "\(base).crt"
     let keyPath = "\(base).key"
-    let key = try PKIFiles.readNamed(keyPath).map { try PKIReading.key($0, path: keyPath) }
+    let key = try PKIFiles.readNamed(keyPath).map { try PKIParser.key($0, path: keyPath) }
     guard let bytes = try PKIFiles.readNamed(certificatePath) else {
       guard key == nil else {
         throw Failure(
@@ -74,7 +74,7 @@ struct UserAuthorities: Sendable {
       return nil
     }
     return Entry(
-      certificate: try PKIReading.certificate(bytes, path: certificatePath),
+      certificate: try PKIParser.certificate(bytes, path: certificatePath),
       certificatePath: certificatePath,
       key: key
     )
@@ -82,10 +82,10 @@ struct UserAuthorities: Sendable {
 }
 
 extension PKIStore {
-  /// Reads the user's own CAs in `folder`, without a state directory.
+  /// Reads the user's own CAs in `directory`, without a state directory.
   /// - Throws: `Failure` (`state`) if there is none, or a file is damaged or missing.
-  package static func check(userAuthorities folder: String) throws {
-    let authorities = UserAuthorities(folder: folder)
+  package static func check(userAuthorities directory: String) throws {
+    let authorities = UserAuthorities(directory: directory)
     _ = try authorities.read(present: [:])
     for name in AuthorityName.allCases { _ = try authorities.next(name) }
   }

@@ -21,7 +21,7 @@ enum ComponentMetrics {
       for service in cluster.services(on: host) {
         guard let port = service.metrics else { continue }
         // The chart's dashboards and alerts expect these names.
-        let job = service.program == "etcd" ? "kube-etcd" : service.program
+        let job = service.binary == "etcd" ? "kube-etcd" : service.binary
         targets[job, default: (port, [])].addresses.append(host.nodeIP)
       }
     }

@@ -28,9 +28,9 @@ struct Credentials: Sendable {
     )
   }
 
-  /// Returns the files and the service of `program`, for a renewal.
-  func renewable(for program: String, in stage: Stage) -> [StagedResource] {
-    (files + [.unit(unit("\(program).service"))]).staged(stage)
+  /// Returns the files and the service of `binaryName`, for a renewal.
+  func renewable(for binaryName: String, in stage: Stage) -> [StagedResource] {
+    (files + [.unit(unit("\(binaryName).service"))]).staged(stage)
   }
 }
 
@@ -152,7 +152,7 @@ extension HostContext {
     let credential = try credential(leaf)
     let name = path.split(separator: "/").last?.prefix { $0 != "." } ?? ""
     let base = "\(Layout.pki)/\(name)"
-    file.former = [file.content]
+    file.previous = [file.content]
     file.content = .secret(
       Kubeconfig.render(
         cluster: cluster.name,
@@ -203,23 +203,23 @@ extension HostContext {
   /// Returns a binary from the artifact store.
   /// - Throws: `Failure` (`artifact`) if the store does not have it.
   func binary(
-    _ program: String,
+    _ binaryName: String,
     in directory: String = Layout.binaries,
     mode: FileMode = 0o755,
     mayBeReplaced: Bool = false,
     reason: String
   ) throws -> Resource {
-    guard let file = binaries[program] else {
+    guard let file = binaries[binaryName] else {
       throw Failure(
         .artifact,
         host: host.name,
-        "the binary \(program) for \(facts.architecture.rawValue) is missing",
+        "the binary \(binaryName) for \(facts.architecture.rawValue) is missing",
         remedy: "run `kubewright artifacts list` to see which binaries there are"
       )
     }
     return .binary(
       Binary(
-        path: "\(directory)/\(program)",
+        path: "\(directory)/\(binaryName)",
         digest: file.digest,
         size: file.size,
         mode: mode,
@@ -228,7 +228,7 @@ extension HostContext {
         member: file.member,
         mayBeReplaced: mayBeReplaced,
         isKept: file.isKept,
-        release: file.release?.description ?? release(of: program, from: file.url),
+        release: file.release?.description ?? release(of: binaryName, from: file.url),
         linkage: file.linkage,
         reason: reason
       )
@@ -238,8 +238,8 @@ extension HostContext {
   /// Returns nil if the file may have another release than the spec asks for.
   ///
   /// A site may have only a previous default, and a directory may have any release of a plugin.
-  private func release(of program: String, from url: String?) -> String? {
-    guard let software = Software(ofFile: program) else { return nil }
+  private func release(of binaryName: String, from url: String?) -> String? {
+    guard let software = Software(ofFile: binaryName) else { return nil }
     let wanted: String = cluster.version(of: software)
     let isChosen: Bool = software == .kubernetes || software == .etcd && cluster.etcd.version != nil
     return isChosen || url?.contains(wanted) == true ? "v\(wanted)" : nil

@@ -10,7 +10,7 @@ extension HostContext {
   /// Components then render the same resources as with a working source, so a failed download
   /// removes nothing. The user's image archives are a part of the spec: they stay only if a
   /// directory that may have them cannot be read.
-  package mutating func keep(_ manifest: [ManifestEntry], hasUnreadFolder: Bool) {
+  package mutating func keep(_ manifest: [ManifestEntry], hasUnreadDirectory: Bool) {
     installed = Set(manifest.map(\.id.atUsualPath))
     for tool in EtcdSnapshots.tools(of: cluster) { keep(tool, in: Layout.binaries) }
     let ours: [String: String] = [
@@ -22,14 +22,14 @@ extension HostContext {
       if let file = ours[entry.id.name] { keep(file, in: Layout.images) }
       let names: [String] = [entry.id.name] + entry.values("alias")
       let images: [ImageReference] = names.compactMap { ImageReference($0) }
-      guard hasUnreadFolder, let first = images.first, !images.contains(where: supplied.contains)
+      guard hasUnreadDirectory, let first = images.first, !images.contains(where: supplied.contains)
       else { continue }
       keep(first.fileName + ".tar", in: Layout.images, images: images)
     }
   }
 
-  private mutating func keep(_ name: String, in folder: String, images: [ImageReference] = []) {
-    let id = ResourceID(kind: Binary.kind, name: "\(folder)/\(name)")
+  private mutating func keep(_ name: String, in directory: String, images: [ImageReference] = []) {
+    let id = ResourceID(kind: Binary.kind, name: "\(directory)/\(name)")
     guard binaries[name] == nil, installed.contains(id) else { return }
     var file = BinaryFile(digest: Digest(of: id.name), size: 0, source: "", images: images)
     file.isKept = true

@@ -18,27 +18,27 @@ extension HostSpec {
 
   /// Returns the tools that a host must already have if Kubewright installs no packages, each with
   /// its reason.
-  package func requiredPrograms(
+  package func requiredBinaries(
     in cluster: ClusterSpec,
     on facts: HostFacts
-  ) -> [(program: String, need: String)] {
+  ) -> [(binary: String, need: String)] {
     let network = cluster.network
-    var programs: [(program: String, need: String)] = []
+    var binaries: [(binary: String, need: String)] = []
     if network.podNetwork != nil || roles.contains(.worker) || facts.filtersInput {
-      programs.append(("ip", "the network script calls it"))
-      programs.append(("iptables", "the network script calls it"))
+      binaries.append(("ip", "the network script calls it"))
+      binaries.append(("iptables", "the network script calls it"))
     }
-    if roles.contains(.etcd) { programs.append(("useradd", "etcd runs as a dedicated user")) }
-    guard roles.contains(.worker) else { return programs }
+    if roles.contains(.etcd) { binaries.append(("useradd", "etcd runs as a dedicated user")) }
+    guard roles.contains(.worker) else { return binaries }
     switch network.proxyMode {
-    case .userspace, .iptables: programs.append(("iptables", "kube-proxy calls it"))
+    case .userspace, .iptables: binaries.append(("iptables", "kube-proxy calls it"))
     case .ipvs:
-      programs += [("iptables", "kube-proxy calls it"), ("ipset", "its mode ipvs calls it")]
-    case .nftables: programs.append(("nft", "kube-proxy's mode nftables calls it"))
+      binaries += [("iptables", "kube-proxy calls it"), ("ipset", "its mode ipvs calls it")]
+    case .nftables: binaries.append(("nft", "kube-proxy's mode nftables calls it"))
     case .none: break
     }
-    if network.cni == .vxlan { programs.append(("bridge", "it sets up the tunnels of pods")) }
-    if runtime.engine == .docker { programs.append(("docker", "it runs the containers")) }
-    return programs
+    if network.cni == .vxlan { binaries.append(("bridge", "it sets up the tunnels of pods")) }
+    if runtime.engine == .docker { binaries.append(("docker", "it runs the containers")) }
+    return binaries
   }
 }

@@ -5,7 +5,7 @@ import Resources
 
 /// How a host starts one of Kubernetes' server components.
 package struct ServerCommand: Sendable, Equatable {
-  package var program: ServerProgram
+  package var component: KubernetesComponent
   /// The path of the binary on this machine.
   package var file: String
   package var arguments: [String]
@@ -13,12 +13,12 @@ package struct ServerCommand: Sendable, Equatable {
   package var configuration: String?
 
   package init(
-    program: ServerProgram,
+    component: KubernetesComponent,
     file: String,
     arguments: [String],
     configuration: String? = nil
   ) {
-    self.program = program
+    self.component = component
     self.file = file
     self.arguments = arguments
     self.configuration = configuration
@@ -35,17 +35,19 @@ package struct ServerCommand: Sendable, Equatable {
       default: continue
       }
     }
-    let configurations = [ServerProgram.kubelet: Layout.kubeletConfig, .proxy: Layout.proxyConfig]
-    return ServerProgram.allCases.compactMap { program in
+    let configurations = [
+      KubernetesComponent.kubelet: Layout.kubeletConfig, .proxy: Layout.proxyConfig,
+    ]
+    return KubernetesComponent.allCases.compactMap { component in
       let command = UnitFile.command(
-        in: texts["\(UnitFile.directory)/\(program.rawValue).service"] ?? ""
+        in: texts["\(UnitFile.directory)/\(component.rawValue).service"] ?? ""
       )
       guard let path = command.first, let file = files[path] else { return nil }
       return Self(
-        program: program,
+        component: component,
         file: file,
         arguments: Array(command.dropFirst()),
-        configuration: configurations[program].flatMap { texts[$0] }
+        configuration: configurations[component].flatMap { texts[$0] }
       )
     }
   }

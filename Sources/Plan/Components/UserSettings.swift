@@ -19,15 +19,15 @@ struct UserSettings {
 
   private static let gatesKey = "spec.kubernetes.featureGates"
 
-  func flags(of program: ServerProgram) -> FlagValues {
+  func flags(of component: KubernetesComponent) -> FlagValues {
     let gates = DualStack.gates(context).merging(cluster.kubernetes.featureGates) { $1 }
-    var flags = written(for: program.rawValue)?.flags ?? [:]
+    var flags = written(for: component.rawValue)?.flags ?? [:]
     // The kubelet and kube-proxy read feature gates from their configuration files.
-    if !cluster.kubernetes.featureGates.isEmpty, ![.kubelet, .proxy].contains(program) {
+    if !cluster.kubernetes.featureGates.isEmpty, ![.kubelet, .proxy].contains(component) {
       flags["feature-gates"] = [gates.map { "\($0)=\($1)" }.sorted().joined(separator: ",")]
     }
     if cluster.kubernetes.cloudProvider == .external,
-      [.kubelet, .controllerManager].contains(program)
+      [.kubelet, .controllerManager].contains(component)
     {
       flags["cloud-provider"] = ["external"]
     }
@@ -54,9 +54,12 @@ struct UserSettings {
   }
 
   /// Returns the key of the spec that sets a flag; nil if Kubewright sets it, or nothing does.
-  func key(ofFlag flag: String, of program: String) -> String? {
-    if let written = written(for: program), written.flags[flag] != nil { return written.key(flag) }
-    guard let server = ServerProgram(rawValue: program), flags(of: server)[flag] != nil else {
+  func key(ofFlag flag: String, of component: String) -> String? {
+    if let written = written(for: component), written.flags[flag] != nil {
+      return written.key(flag)
+    }
+    guard let server = KubernetesComponent(rawValue: component), flags(of: server)[flag] != nil
+    else {
       return nil
     }
     return flag == "feature-gates" ? Self.gatesKey : "spec.kubernetes.cloudProvider"
@@ -80,7 +83,7 @@ struct UserSettings {
     }
   }
 
-  private var own: OwnValues { OwnValues(cluster, on: context.host) }
+  private var own: OwnedSettingValues { OwnedSettingValues(cluster, on: context.host) }
 
   private func unowned(_ flags: FlagValues, _ names: SettingNames) -> FlagValues {
     flags.filter { !own.owns($0.key, among: names) }
@@ -99,14 +102,14 @@ struct UserSettings {
     )
   }
 
-  private func written(for program: String) -> (flags: FlagValues, key: (String) -> String)? {
-    let names = ServerProgram(rawValue: program).map(SettingNames.flags) ?? .etcdFlags
-    return inSpec(for: program).map { (unowned($0.flags, names), $0.key) }
+  private func written(for component: String) -> (flags: FlagValues, key: (String) -> String)? {
+    let names = KubernetesComponent(rawValue: component).map(SettingNames.flags) ?? .etcdFlags
+    return inSpec(for: component).map { (unowned($0.flags, names), $0.key) }
   }
 
-  private func inSpec(for program: String) -> (flags: FlagValues, key: (String) -> String)? {
+  private func inSpec(for component: String) -> (flags: FlagValues, key: (String) -> String)? {
     let (plane, host) = (cluster.controlPlane, context.host)
-    return switch ServerProgram(rawValue: program) {
+    return switch KubernetesComponent(rawValue: component) {
     case .apiServer: (plane.apiServerFlags, { "spec.controlPlane.apiServer.flags.\($0)" })
     case .controllerManager:
       (plane.controllerManagerFlags, { "spec.controlPlane.controllerManager.flags.\($0)" })

@@ -71,7 +71,7 @@ package struct JoinEvidence: Sendable, Equatable {
   }
 
   /// A response of the Kubernetes API, or of the service that gives hybrid nodes their credentials.
-  package struct Answer: Sendable, Equatable {
+  package struct Response: Sendable, Equatable {
     package var exitCode: Int
     package var status: Int
     /// The message of the Status object, or of curl.
@@ -108,17 +108,17 @@ package struct JoinEvidence: Sendable, Equatable {
   package var credential: Credential?
   package var metadata: Metadata?
   /// Whether a hybrid node reaches the service that gives it credentials.
-  package var credentialService: Answer?
+  package var credentialService: Response?
   /// The host in the token's URL.
   package var stsHost = ""
   /// The region in the token's signature.
   package var signedRegion = ""
   package var identity: Identity?
-  package var node: Answer?
-  package var whoami: Answer?
+  package var node: Response?
+  package var whoami: Response?
   package var kubelet = Service()
   package var runtime = Service()
-  package var hasCNIFolder = false
+  package var hasCNIDirectory = false
   package var cniFiles: [String] = []
 
   package init() {}

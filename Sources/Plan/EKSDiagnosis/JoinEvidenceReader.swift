@@ -55,7 +55,7 @@ private struct JoinEvidenceReader {
     case "date": readDate(value)
     case "connect": readConnection(Self.text(value))
     case "connect-message": found.connection?.message = Self.line(Self.text(value))
-    case "cni-folder": found.hasCNIFolder = true
+    case "cni-folder": found.hasCNIDirectory = true
     case "cni": append(Self.line(Self.text(value)), to: &found.cniFiles)
     case "unit": readUnit(value, words.dropFirst(2))
     case "log-kubelet": found.kubelet.log = Self.lines(value)
@@ -150,9 +150,9 @@ private struct JoinEvidenceReader {
 
   // MARK: Answers
 
-  private static func answer(_ words: [String]) -> JoinEvidence.Answer? {
+  private static func answer(_ words: [String]) -> JoinEvidence.Response? {
     guard words.count > 1, let exit = Int(words[1]) else { return nil }
-    var answer = JoinEvidence.Answer(
+    var answer = JoinEvidence.Response(
       exitCode: exit,
       status: words.count > 2 ? Int(words[2]) ?? 0 : 0
     )
@@ -182,7 +182,7 @@ private struct JoinEvidenceReader {
     body: String
   ) -> JoinEvidence.Identity {
     var identity = JoinEvidence.Identity(exitCode: exitCode, status: status)
-    if let answer = try? JSONDecoder().decode(STSAnswer.self, from: Data(body.utf8)) {
+    if let answer = try? JSONDecoder().decode(STSResponse.self, from: Data(body.utf8)) {
       identity.arn = (answer.response?.result.arn).flatMap { CallerARN($0) }
       identity.code = line(answer.error?.code ?? "")
       identity.message = line(answer.error?.message ?? "")
@@ -235,7 +235,7 @@ private struct NodeOrStatus: Decodable {
   }
 }
 
-private struct STSAnswer: Decodable {
+private struct STSResponse: Decodable {
   struct Response: Decodable {
     let result: Result
     private enum CodingKeys: String, CodingKey {

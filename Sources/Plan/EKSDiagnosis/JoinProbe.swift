@@ -28,7 +28,7 @@ package struct JoinProbe: Sendable, Equatable {
   package var kubeletUnit: String
   /// Such as `containerd.service`.
   package var runtimeUnit: String
-  package var cniFolder: String
+  package var cniDirectory: String
 
   package init(
     cluster: String,
@@ -41,7 +41,7 @@ package struct JoinProbe: Sendable, Equatable {
     nodeName: String,
     kubeletUnit: String = "kubelet.service",
     runtimeUnit: String,
-    cniFolder: String = "/etc/cni/net.d"
+    cniDirectory: String = "/etc/cni/net.d"
   ) {
     self.cluster = cluster
     self.endpoint = endpoint
@@ -53,7 +53,7 @@ package struct JoinProbe: Sendable, Equatable {
     self.nodeName = nodeName
     self.kubeletUnit = kubeletUnit
     self.runtimeUnit = runtimeUnit
-    self.cniFolder = cniFolder
+    self.cniDirectory = cniDirectory
   }
 
   /// The maximum duration of the script: the sum of its time limits.
@@ -77,7 +77,7 @@ package struct JoinProbe: Sendable, Equatable {
   }
 
   /// The script for the host's sh; run it as root over standard input, because it may have secrets.
-  package var program: String {
+  package var script: String {
     let exports = credentialEnvironment.filter { Self.isName($0.key) }.sorted { $0.key < $1.key }
       .map { "  \($0.key)=\(Shell.quote($0.value))\n  export \($0.key)\n" }.joined()
     return """
@@ -92,7 +92,7 @@ package struct JoinProbe: Sendable, Equatable {
       credential_service=\(Shell.quote(credentialService ?? ""))
       node=\(Shell.quote(Self.pathSegment(nodeName)))
       nowhere=\(Self.nowhere)
-      cni=\(Shell.quote(cniFolder))
+      cni=\(Shell.quote(cniDirectory))
       kubelet=\(Shell.quote(kubeletUnit))
       runtime=\(Shell.quote(runtimeUnit))
       # Sets the kubelet's environment. Call it in a subshell.

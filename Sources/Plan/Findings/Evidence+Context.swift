@@ -58,8 +58,8 @@ extension Evidence {
     switch finding.subject {
     case .pods: return true
     case .node, .link: return finding.repair != nil
-    case .service(let program, _):
-      return !(["etcd", "kube-apiserver", "keepalived"] + LeaderMissing.programs).contains(program)
+    case .service(let binary, _):
+      return !(["etcd", "kube-apiserver", "keepalived"] + LeaderMissing.binaries).contains(binary)
     default: return false
     }
   }

@@ -83,10 +83,10 @@ extension Evidence {
   ]
   /// The rules whose remedies need no run.
   private static let manual: Set<String> = [
-    ClockWrong.name, DiskFull.name, DiskReadOnly.name, DiskMissing.name,
+    ClockSkew.name, DiskFull.name, DiskReadOnly.name, DiskMissing.name,
   ]
   /// The rules for faults of machines, on which a restore can fail.
-  private static let obstacles: Set<String> = manual.union([
+  private static let blockers: Set<String> = manual.union([
     HostUnreachable.name, AddressLost.name, MemoryLow.name,
   ])
 
@@ -105,7 +105,7 @@ extension Evidence {
       return Self.undone.contains(fault.rule)
         || Self.unstarted.contains(fault.rule) && fault.log == nil
     case .restore(_, .stopped):
-      return !Self.obstacles.contains(fault.rule)
+      return !Self.blockers.contains(fault.rule)
         && !["etcd.service", "kube-apiserver.service"].contains(fault.log ?? "")
     }
   }

@@ -6,7 +6,7 @@ package import Values
 /// Looks for the firewall rule or route behind findings that packet loss would explain.
 extension Evidence {
   private static let trafficRules: Set<String> = [
-    NodeCutOff.name, KubeletUnreachable.name, TrafficFails.name, RouteDiverted.name,
+    NodeCannotReachAPI.name, KubeletUnreachable.name, TrafficFails.name, RouteDiverted.name,
     RulesMissing.name, ProxyUnsynced.name, EtcdIsolated.name, APIUnreachable.name,
     LeaderMissing.name, ControllerIdle.name, AddonDown.name, NodeNotReady.name, ChecksFail.name,
   ]
@@ -20,7 +20,7 @@ extension Evidence {
 
   /// The hosts at the other ends of connections that fail.
   var pathEnds: [String] {
-    let failed: [String] = trials.filter { !$0.works }.flatMap { [$0.source, $0.host] }
+    let failed: [String] = probes.filter { !$0.works }.flatMap { [$0.source, $0.host] }
       .compactMap(\.self)
     let servers: [HostEvidence] = hosts.filter { $0.spec.roles != [.worker] }
     return Array((servers.map(\.name) + failed + hosts.map(\.name)).distinct.prefix(12))
@@ -32,7 +32,7 @@ extension Evidence {
     let ends: [HostEvidence] = hosts.filter { names.contains($0.name) }
     let pods: [IPAddress] = ends.flatMap { $0.node?.subnets ?? [] }.compactMap { $0.address(at: 2) }
     let all: [IPAddress] =
-      trials.filter { !$0.works }.compactMap(\.address).prefix(12)
+      probes.filter { !$0.works }.compactMap(\.address).prefix(12)
       + [cluster.network.apiServiceAddress] + ends.flatMap(\.spec.nodeIPs.all) + pods
     return Array(all.distinct.prefix(48))
   }

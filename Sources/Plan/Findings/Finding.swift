@@ -21,17 +21,17 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
   package internal(set) var remedies: [String]
 
   /// The affected part; the finding is hidden if an earlier finding reports this part as broken.
-  let subject: Part
+  let subject: Subsystem
   /// Another part that hides this finding if an earlier finding reports it as broken.
-  var cause: Part?
+  var cause: Subsystem?
   /// The parts that the finding explains besides its subject and the subject's dependents.
-  var explains: [Part] = []
+  var explains: [Subsystem] = []
   /// The unit on its host whose log is evidence.
   package internal(set) var log: String?
   /// The remedy that consists only of running `up` again.
   let repair: String?
   /// The preconditions of some remedies, keyed by remedy text.
-  let premises: [String: Premise]
+  let premises: [String: RemedyPrecondition]
   /// Whether the finding hides its consequences although it is only advice.
   var isPassing: Bool = false
 
@@ -39,14 +39,14 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
 
   init(
     _ severity: Severity,
-    _ subject: Part,
+    _ subject: Subsystem,
     _ what: String,
     evidence: [String] = [],
     log: String? = nil,
-    explains: [Part] = [],
+    explains: [Subsystem] = [],
     repair: String? = nil,
     remedies: [String?],
-    assuming premises: [String: Premise] = [:]
+    assuming premises: [String: RemedyPrecondition] = [:]
   ) {
     (self.severity, self.subject, host) = (severity, subject, subject.host)
     self.what = TerminalText.escape(what)
@@ -59,7 +59,7 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
   }
 
   /// Creates a finding from an error's text.
-  init(_ failure: Failure, about subject: Part, _ severity: Severity = .broken) {
+  init(_ failure: Failure, about subject: Subsystem, _ severity: Severity = .broken) {
     let why = failure.why.map { [$0] } ?? []
     self.init(severity, subject, failure.what, evidence: why, remedies: [failure.remedy])
   }

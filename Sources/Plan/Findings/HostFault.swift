@@ -26,7 +26,7 @@ extension Evidence {
       for finding in rule.findings(in: self) where finding.severity == .broken || finding.isPassing
       {
         guard let host = finding.host else { continue }
-        let parts: [Part] = [finding.subject] + finding.explains
+        let parts: [Subsystem] = [finding.subject] + finding.explains
         var own: HostFault = fault(rule.name, finding.what, parts, on: host)
         own.isPassing = finding.isPassing
         found[host, default: []].append(own)
@@ -42,26 +42,27 @@ extension Evidence {
     return found
   }
 
-  private func fault(_ rule: String, _ what: String, _ parts: [Part], on host: String) -> HostFault
+  private func fault(_ rule: String, _ what: String, _ parts: [Subsystem], on host: String)
+    -> HostFault
   {
-    var (all, open): (Set<Part>, [Part]) = ([], parts)
+    var (all, open): (Set<Subsystem>, [Subsystem]) = ([], parts)
     while let part = open.popLast() {
       if all.insert(part).inserted { open += part.dependents(in: cluster) }
     }
     // A node that is not Ready does not report its pressure conditions.
     if all.contains(.node(host)) {
-      all.formUnion(NodePressure.remedies.keys.map { Part.pressure(host, condition: $0) })
+      all.formUnion(NodePressure.remedies.keys.map { Subsystem.pressure(host, condition: $0) })
     }
     let own: [String] = all.filter { $0.host == host }.map(\.nameOnHost).sorted()
     return HostFault(rule: rule, what: what, part: parts.first?.nameOnHost ?? "", parts: own)
   }
 }
 
-extension Part {
+extension Subsystem {
   fileprivate var nameOnHost: String {
     switch self {
     case .machine(_, let what): "machine/\(what)"
-    case .service(let program, _): "service/\(program)"
+    case .service(let binary, _): "service/\(binary)"
     case .pressure(_, let condition): "pressure/\(condition)"
     case .link: "link"
     case .node: "node"

@@ -26,12 +26,12 @@ extension Evidence {
     [
       StateMissing.self, CertificatesDue.self, DiskMissing.self, HostUnreachable.self,
       AddressLost.self,
-      ClockWrong.self, DiskReadOnly.self, DiskFull.self, MemoryLow.self, HostConflicts.self,
-      ServiceMissing.self, CertificateExpired.self, EtcdStray.self, EtcdDataMissing.self,
+      ClockSkew.self, DiskReadOnly.self, DiskFull.self, MemoryLow.self, HostConflicts.self,
+      ServiceMissing.self, CertificateExpired.self, EtcdStaleMember.self, EtcdDataMissing.self,
       EtcdDamaged.self, EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdAlarm.self,
       EtcdFull.self, EtcdMembers.self, EtcdSlow.self, SnapshotFailed.self, ServiceStarting.self,
       ServerDown.self, APIUnreachable.self, ServiceDown.self, PermissionsMissing.self,
-      NodeCutOff.self, TokenKeyChanged.self,
+      NodeCannotReachAPI.self, TokenKeyChanged.self,
       LeaderMissing.self, ControllerIdle.self, KernelSetting.self, ConntrackFull.self,
       NodeNotJoined.self,
       NodeMissing.self, AgentDown.self, NodeNotReady.self, NodePressure.self,
@@ -48,14 +48,14 @@ extension Evidence {
 
   /// The findings in order: this machine's clock, broken parts, then advice.
   var faults: [Finding] {
-    guard let (clock, rest) = ClockWrong.ofOperator(in: self) else { return completing(causes) }
+    guard let (clock, rest) = ClockSkew.ofOperator(in: self) else { return completing(causes) }
     return [clock] + rest.completing(rest.causes)
   }
 
   /// The findings about broken parts, then advice, without the consequences of earlier findings.
   private var causes: [Finding] {
-    var (shown, broken) = ([Finding](), Set<Part>())
-    func mark(_ part: Part) {
+    var (shown, broken) = ([Finding](), Set<Subsystem>())
+    func mark(_ part: Subsystem) {
       guard broken.insert(part).inserted else { return }
       for dependent in part.dependents(in: cluster) { mark(dependent) }
     }

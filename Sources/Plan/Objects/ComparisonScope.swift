@@ -35,7 +35,7 @@ package struct ComparisonScope: Sendable {
   /// The kinds that may have objects to remove.
   package var kinds: [GroupKind] = []
   /// nil if nothing is removed.
-  package var handover: Handover?
+  package var handover: OwnershipTransfer?
 
   var all: [APIObject] { wanted.values.flatMap(\.self) }
 
@@ -60,7 +60,7 @@ package struct ComparisonScope: Sendable {
     scope.kinds = ApplyOrder.forRemoval(ApplySet.kinds(of: present))
     let record = ChartRecord(parent: present)
     let leaving: [ChartSpec] = record.stale(besides: charts.map(\.spec))
-    scope.handover = Handover(handedOver: handedOver, record: record, leaving: leaving)
+    scope.handover = OwnershipTransfer(handedOver: handedOver, record: record, leaving: leaving)
     return scope
   }
 

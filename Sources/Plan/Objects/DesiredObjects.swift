@@ -27,7 +27,7 @@ package struct DesiredObjects: Sendable {
   package var sharedKeys = SharedKeys()
   /// The only CAs that extension API servers may trust; nil if others may stay.
   package var authorities: PKIBundle?
-  package var held = HeldObjects()
+  package var held = SkippedObjects()
 
   package var releases: [Release] { order.charts.map(\.release) }
   private var hooks: [Hook] { releases.flatMap { $0.hooksBefore + $0.hooksAfter } }
@@ -120,7 +120,7 @@ package struct DesiredObjects: Sendable {
 
   /// Adds the data that is lost when a hook replaces its previous run.
   package func addingHookLosses(to lines: [ObjectChange], from data: StoredData) throws(StoredData
-    .Question) -> [ObjectChange]
+    .Query) -> [ObjectChange]
   {
     var lines = lines
     for hook in hooks where hook.runs {

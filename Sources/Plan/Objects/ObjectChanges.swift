@@ -20,7 +20,7 @@ extension ChartOrder {
   ) -> [ObjectChange] {
     var lines = first.filter { !late.contains($0.identity) }.compactMap(change)
     for (index, (release, followers)) in charts.enumerated() {
-      func changes(in turn: ObjectChange.Turn) -> [ObjectChange] {
+      func changes(in turn: ObjectChange.Phase) -> [ObjectChange] {
         switch turn {
         case .release: release.isDue ? [.completing(release)] : []
         case .definitions: release.definitions.compactMap(change)
@@ -33,7 +33,7 @@ extension ChartOrder {
         case .nextPlan: index < ready || release.isDue ? [] : [.unknown(release.spec.title)]
         }
       }
-      var own = ObjectChange.Turn.allCases.flatMap { changes(in: $0).made(in: $0, by: release) }
+      var own = ObjectChange.Phase.allCases.flatMap { changes(in: $0).made(in: $0, by: release) }
       own += followers.compactMap(change)
       lines += index < ready ? own : own.made(in: .nextPlan)
     }
@@ -65,7 +65,7 @@ extension [ObjectChange] {
     insert(line, at: place)
   }
 
-  func made(in turn: ObjectChange.Turn, by release: Release? = nil) -> Self {
+  func made(in turn: ObjectChange.Phase, by release: Release? = nil) -> Self {
     map { change in
       var change = change
       (change.turn, change.chart) = (turn, release?.spec.release ?? change.chart)

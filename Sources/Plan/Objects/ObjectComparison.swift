@@ -98,7 +98,7 @@ package struct ObjectComparison: Sendable {
     }
   }
 
-  package func addingLosses(from data: StoredData) throws(StoredData.Question) -> Self {
+  package func addingLosses(from data: StoredData) throws(StoredData.Query) -> Self {
     var result: Self = self
     result.removals = try data.addingLosses(to: removals)
     for (stage, changes) in pending {

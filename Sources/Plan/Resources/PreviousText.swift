@@ -8,7 +8,7 @@ import Values
 /// without secrets that Kubewright wrote there. A plan shows only text that matches the seal.
 enum PreviousText {
   private static func seal(of id: ResourceID) -> String {
-    "\(HostScript.stateFolder)/seals/text-\(Digest(of: id.description).short)"
+    "\(HostScript.stateDirectory)/seals/text-\(Digest(of: id.description).short)"
   }
 
   static func observeSeal(of id: ResourceID, as label: String, in script: inout ObservationScript) {

@@ -16,13 +16,13 @@ package indirect enum Resource: Sendable, Equatable {
   case rpmKey(RPMKey)
   case binary(Binary)
   case unpacked(UnpackedArchive)
-  case program(RequiredProgram)
+  case requiredBinary(RequiredBinary)
   case user(SystemUser)
   case swap(SwapOff)
   case image(ContainerImage)
   case unit(Unit)
   case footprint(Footprint)
-  case absence(Absence)
+  case absence(AbsentFile)
   case firewalld(FirewalldPolicies)
   case firewalldDirect(FirewalldDirect)
   case staticPod(StaticPod)
@@ -44,7 +44,7 @@ package indirect enum Resource: Sendable, Equatable {
     case .rpmKey(let value): value
     case .binary(let value): value
     case .unpacked(let value): value
-    case .program(let value): value
+    case .requiredBinary(let value): value
     case .user(let value): value
     case .swap(let value): value
     case .image(let value): value
@@ -68,7 +68,7 @@ package indirect enum Resource: Sendable, Equatable {
 
   /// Returns the resource with what a host may keep of its present state.
   package func keeping(_ observed: Observation?) -> Resource {
-    if case .file(let file) = self, !file.former.isEmpty || file.previousMode != nil {
+    if case .file(let file) = self, !file.previous.isEmpty || file.previousMode != nil {
       .file(file.keeping(observed))
     } else {
       self

@@ -12,7 +12,7 @@ package enum EngineEvent: Sendable {
   case follows(ClusterPlan)
   /// `steps` is how many `stepDone` follow on hosts.
   case stageBegan(Stage, hosts: [String], steps: Int)
-  case turnBegan(HostTurn)
+  case turnBegan(BatchPosition)
   /// A removal begins on hosts, with this many steps.
   case removalBegan(steps: Int)
   case transferring(TransferProgress)
@@ -23,7 +23,7 @@ package enum EngineEvent: Sendable {
   case stepFailed(host: String, step: String, message: String)
   /// A health check waits until `what` is true; `detail` says why it is not yet.
   case waiting(what: String, detail: String)
-  case gatePassed(String)
+  case healthCheckPassed(String)
   case note(String)
 }
 

@@ -15,10 +15,10 @@ package struct ApplyOperation: Sendable {
 
   package enum Outcome: Sendable {
     /// Everything matched the spec already; `checks` are those that an earlier run did not pass.
-    case unchanged(ClusterPlan, checks: [Check], LeftOut)
+    case unchanged(ClusterPlan, checks: [Check], RunLeftovers)
     case declined
     /// `checks` is empty if they were not wanted, or if the cluster still waits for a pod network.
-    case applied(ClusterPlan, checks: [Check], LeftOut)
+    case applied(ClusterPlan, checks: [Check], RunLeftovers)
   }
 
   /// The state that each plan of a run passes to the next plan.
@@ -58,7 +58,7 @@ package struct ApplyOperation: Sendable {
   /// The run also discards the state of the workers `rebuilds`.
   package func run(rebuilding rebuilds: [String] = []) async throws -> Outcome {
     try session.requireWorkers(toRebuild: rebuilds)
-    if intent == .up { await approval.begin(with: try? await NamedContents(of: session.cluster)) }
+    if intent == .up { await approval.begin(with: try? await ReferencedFiles(of: session.cluster)) }
     return try await session.exclusively(createsState: false, readsFirst: true) {
       try await run(RunProgress(rebuilds: rebuilds))
     }
@@ -90,7 +90,8 @@ package struct ApplyOperation: Sendable {
       await session.events(.note(warning))
     }
     // The observer has failed already for a missing file that this cluster needs.
-    let files = intent == .up && !plan.isEmpty ? try? await NamedContents(of: session.cluster) : nil
+    let files =
+      intent == .up && !plan.isEmpty ? try? await ReferencedFiles(of: session.cluster) : nil
     if !plan.isEmpty { try await session.state.confirmLock() }
     guard try await approval.allows(plan, from: files, after: earlier, events: session.events)
     else {
@@ -111,7 +112,7 @@ package struct ApplyOperation: Sendable {
       }
     }
     let applier = Applier(found, session.stateReader, timeout: timeout)
-    progress.moved = found.observedState.formerAddresses
+    progress.moved = found.observedState.previousAddresses
     if let release = plan.former {
       await applier.journal.add(.upgrade, subject: release.description, detail: plan.version)
     }
@@ -124,7 +125,7 @@ package struct ApplyOperation: Sendable {
       progress.earlier.append(plan)
       return try await run(progress)
     }
-    var leftOut = LeftOut(found.observedState)
+    var leftOut = RunLeftovers(found.observedState)
     leftOut.leftovers = try await leftovers(
       comparison,
       found.observedState,
@@ -148,7 +149,7 @@ package struct ApplyOperation: Sendable {
     {
       try session.state.update { $0.restore?.phase = .ended }
     }
-    var checks: [Check] = try await verify(found, applier.gate)
+    var checks: [Check] = try await verify(found, applier.healthCheck)
     if intent == .up, verifies {
       checks += try await SnapshotCopyProbe(session: session, timeout: timeout).run(
         found.observedState
@@ -195,7 +196,7 @@ package struct ApplyOperation: Sendable {
     let touched: Set<String> = Set((state.baselines ?? [:]).keys).union(state.changedWorkers)
     let more: [String: Failure] = observedState.workersToLeaveOut(after: failures, touched: touched)
     guard !more.isEmpty else { throw all }
-    await session.events(.note("the run continues without \(ShortList.of(more.keys.sorted()))"))
+    await session.events(.note("the run continues without \(NameList.of(more.keys.sorted()))"))
     progress.failedWorkers.merge(more) { $1 }
     return progress
   }
@@ -235,9 +236,10 @@ package struct ApplyOperation: Sendable {
   }
 
   /// Runs the checks, unless they have passed since the last change.
-  private func verify(_ found: ObservedCluster, _ gate: HealthCheck) async throws -> [Check] {
+  private func verify(_ found: ObservedCluster, _ healthCheck: HealthCheck) async throws -> [Check]
+  {
     guard verifies, try session.state.hasPendingChecks(),
-      try await !gate.lacksNetwork(found.observedState.workers)
+      try await !healthCheck.lacksNetwork(found.observedState.workers)
     else { return [] }
     try await session.state.confirmLock()
     await session.events(.phase("verify"))

@@ -32,9 +32,9 @@ package struct ArtifactCheckOperation: Sendable {
     let check = ArtifactCheck(store)
     let sources = cluster.artifacts.sources.map(ArtifactSource.init)
     let workloads = try await session.workloadImages()
-    let folder = try PrivateDirectory()
-    defer { withExtendedLifetime(folder) {} }
-    let endpoints = try cluster.registryEndpoints(decryptingInto: folder)
+    let directory = try PrivateDirectory()
+    defer { withExtendedLifetime(directory) {} }
+    let endpoints = try cluster.registryEndpoints(decryptingInto: directory)
     var results: [Availability] = []
     for architecture in Architecture.allCases where wanted.contains(architecture) {
       let request = cluster.artifactRequest(for: architecture)
@@ -66,7 +66,7 @@ package struct ArtifactCheckOperation: Sendable {
 extension ClusterSpec {
   /// Returns the mirrors of each registry of the spec, and then the registry itself.
   /// - Throws: `Failures` (`invalidInput`) if a password or an authority cannot be read.
-  func registryEndpoints(decryptingInto folder: PrivateDirectory) throws -> [String:
+  func registryEndpoints(decryptingInto directory: PrivateDirectory) throws -> [String:
     [RegistryEndpoint]]
   {
     let files = try RegistryFiles(readFor: registries)
@@ -75,8 +75,8 @@ extension ClusterSpec {
     var copies: [String: String] = [:]
     for (index, registry) in registries.enumerated() {
       guard let path = registry.caFile, SpecFile.isEncrypted(at: path) else { continue }
-      let copy = "\(folder.path)/\(index).crt"
-      try folder.write(files.authorities[registry.name] ?? "", to: copy)
+      let copy = "\(directory.path)/\(index).crt"
+      try directory.write(files.authorities[registry.name] ?? "", to: copy)
       copies[registry.name] = copy
     }
     func endpoint(_ host: String, path: String = "") -> RegistryEndpoint {

@@ -67,7 +67,7 @@ package struct BundleOperation: Sendable {
     let machines = architectures.map { OperatorMachine(system: .linux, architecture: $0) }
     for machine in Set(machines + [.current]) where !charts.isEmpty {
       do {
-        others[HelmProgram.member(for: machine)] =
+        others[HelmBinary.member(for: machine)] =
           try await store.helm(
             for: machine,
             release: release,

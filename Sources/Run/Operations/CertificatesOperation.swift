@@ -94,7 +94,7 @@ package struct CertificatesOperation: Sendable {
   package func renewal(of names: [String]) async throws -> Rotation {
     let leaves = PKIProfile.leaves(for: session.cluster).map(\.name)
     // These services use the certificate of their node.
-    let services: [String] = [KubeProxy.name] + WorkerRights.daemons
+    let services: [String] = [KubeProxy.name] + WorkerRBAC.daemons
     let nodes: [String] = session.cluster.hosts(with: .worker).map {
       LeafName.kubeletClient(host: $0.name).description
     }

@@ -45,7 +45,7 @@ extension ClusterSession {
       found.append(.up(upgradingTo: run.upgrade?.description))
     }
     let stops: [UnfinishedOperation] = cluster.hosts.compactMap { host in
-      record.baselines?[host.name]?.harms.map { .stop(host: host.name, harms: $0) }
+      record.baselines?[host.name]?.harms.map { .stop(host: host.name, regressions: $0) }
     }
     found = stops + found
     guard let reboot = record.reboot else { return found }

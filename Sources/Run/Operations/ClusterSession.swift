@@ -77,7 +77,7 @@ package struct ClusterSession: Sendable {
         cluster: cluster,
         state: state,
         fleet: fleet,
-        former: previous,
+        previous: previous,
         artifacts: artifacts,
         events: events,
         artifactEvents: artifactEvents,

@@ -91,11 +91,11 @@ package struct EtcdOperation: Sendable {
         isFull: isFull
       )
       try await agrees(steps)
-      let gate = HealthCheck(clients: clients, timeout: timeout, events: session.events)
+      let healthCheck = HealthCheck(clients: clients, timeout: timeout, events: session.events)
       let change = EtcdChange(
         cluster: session.cluster,
         fleet: fleet,
-        gate: gate,
+        healthCheck: healthCheck,
         state: session.state
       )
       for step in steps {
@@ -111,7 +111,7 @@ package struct EtcdOperation: Sendable {
   package func snapshots(_ show: ([StoredSnapshot]) async throws -> Void) async throws {
     let lists = try await fleet.each(of: hosts) { member in
       let script =
-        "for file in \(EtcdSnapshots.folder)/*.db; do\n"
+        "for file in \(EtcdSnapshots.directory)/*.db; do\n"
         + "[ ! -e \"$file\" ] || echo \"$(wc -c <\"$file\") $file\"\ndone\n"
       let output = try await run(script, on: member)
       return output.split(separator: "\n").compactMap { line -> StoredSnapshot? in

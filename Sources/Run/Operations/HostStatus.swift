@@ -30,7 +30,7 @@ package struct HostStatus: Encodable, Sendable {
   package var findings: [Finding] = []
   /// The cluster's backup status, which is the same for all hosts; nil on EKS, and without a
   /// cluster.
-  package var safety: Safety?
+  package var safety: RecoveryReadiness?
 
   /// The cluster checks that `status` could not run, which are the same for all hosts.
   package var unchecked: [String]?
@@ -59,7 +59,7 @@ package struct HostStatus: Encodable, Sendable {
 }
 
 extension HostStatus {
-  init(_ host: HostEvidence, node: NodeStatus?, _ all: [Finding], _ safety: Safety?) {
+  init(_ host: HostEvidence, node: NodeStatus?, _ all: [Finding], _ safety: RecoveryReadiness?) {
     self.init(
       name: host.name,
       address: host.spec.nodeIP.description,

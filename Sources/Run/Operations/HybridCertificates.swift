@@ -12,12 +12,12 @@ package import Foundation
 extension [CertificateStatus] {
   /// Reads the certificates that users made for hybrid nodes, as far as this machine has them.
   package init(ofHybridNodes cluster: ClusterSpec, now: Date = Date()) {
-    guard let folder = cluster.controlPlane.eks?.hybrid?.certificates else {
+    guard let directory = cluster.controlPlane.eks?.hybrid?.certificates else {
       self = []
       return
     }
     self = cluster.hosts.compactMap { host in
-      let path = "\(folder)/\(host.name).crt"
+      let path = "\(directory)/\(host.name).crt"
       guard let text = try? Data(contentsOf: URL(filePath: path)),
         let facts = CertificateFacts(pem: [UInt8](text))
       else { return nil }

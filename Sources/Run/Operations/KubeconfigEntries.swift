@@ -72,9 +72,9 @@ struct KubeconfigEntries {
   private static func isSame(_ found: YAMLNode?, as cluster: YAMLNode) -> Bool {
     guard let found else { return false }
     let sharesCA = !authorities(of: found).isDisjoint(with: authorities(of: cluster))
-    guard let folder = state(of: found) else { return sharesCA }
+    guard let directory = state(of: found) else { return sharesCA }
     let sameServer = found["server"]?.text == cluster["server"]?.text
-    return [sharesCA, sameServer, folder == state(of: cluster)].count { $0 } >= 2
+    return [sharesCA, sameServer, directory == state(of: cluster)].count { $0 } >= 2
   }
 
   private static func state(of cluster: YAMLNode) -> String? {

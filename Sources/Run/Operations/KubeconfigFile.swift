@@ -46,13 +46,13 @@ package struct KubeconfigFile: Sendable {
     let text = try Self.text(of: merged(all, own, name: name), path: file, remedy: remedy)
     do {
       try FileManager.default.createDirectory(
-        atPath: folder(of: file),
+        atPath: directory(of: file),
         withIntermediateDirectories: true
       )
     } catch {
       throw Failure(
         .state,
-        "cannot create the directory \(folder(of: file))",
+        "cannot create the directory \(directory(of: file))",
         why: Failure.reason(of: error),
         remedy: "correct the permissions of its parent directory"
       )
@@ -116,7 +116,7 @@ package struct KubeconfigFile: Sendable {
     }
   }
 
-  private func folder(of path: String) -> String {
+  private func directory(of path: String) -> String {
     String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
   }
 
@@ -142,7 +142,7 @@ package struct KubeconfigFile: Sendable {
 
   private static func read(_ text: String, path: String, remedy: String) throws -> YAMLNode {
     let root: YAMLNode?
-    do throws(YAMLFault) {
+    do throws(YAMLError) {
       root = try YAMLReader.document(text, file: path)
     } catch { throw unchanged(path, "\(error.diagnostic)", remedy) }
     guard let root, !root.isNull else { return YAMLNode(content: .mapping([])) }

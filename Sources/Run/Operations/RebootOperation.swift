@@ -18,12 +18,12 @@ package struct RebootOperation: Sendable {
 
   /// Runs the plan if the user `agrees` to it.
   @discardableResult
-  package func run(agrees: ApplyOperation.Consent) async throws -> LeftOut {
+  package func run(agrees: ApplyOperation.Consent) async throws -> RunLeftovers {
     try session.requireHosts(request.hosts)
     return try await session.exclusively(createsState: false) {
       let found = try await RebootObserver(session.stateReader, request).observe(timeout: timeout)
       let plan = try Planner.plan(request, found.observedState)
-      guard try await agrees(plan) else { return LeftOut(leftovers: []) }
+      guard try await agrees(plan) else { return RunLeftovers(leftovers: []) }
       // The command of `upgrade.between` needs a kubeconfig, and shared state has none.
       if session.cluster.manages(.keys), plan.steps.contains(where: { !$0.hosts.isEmpty }) {
         let kubeconfig = try await session.stateReader.recordedControlPlane().kubeconfig()
@@ -36,7 +36,7 @@ package struct RebootOperation: Sendable {
       try await Applier(found, session.stateReader, timeout: timeout).run(plan.steps)
       let regressions: [Failure] = try await comparison.regressions(since: ready)
       _ = try await comparison.recordedWorkloads(settles: true)
-      return LeftOut(leftovers: regressions)
+      return RunLeftovers(leftovers: regressions)
     }
   }
 }

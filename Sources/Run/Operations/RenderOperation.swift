@@ -17,11 +17,11 @@ import Foundation
 /// Writes everything that each host should have to a directory.
 package struct RenderOperation: Sendable {
   private let session: ClusterSession
-  private let folder: String
+  private let directory: String
 
-  package init(_ session: ClusterSession, to folder: String) {
+  package init(_ session: ClusterSession, to directory: String) {
     self.session = session
-    self.folder = folder
+    self.directory = directory
   }
 
   /// The encrypted files whose secrets hosts get; with any, the output has no secret and no script.
@@ -29,10 +29,10 @@ package struct RenderOperation: Sendable {
     let cluster = session.cluster
     var paths = cluster.namedFiles.filter { $0.use != .copiedAsItIs }.map(\.path)
     paths += cluster.registries.compactMap { $0.login?.passwordFile }
-    let folders = [cluster.pki.userAuthorities, cluster.controlPlane.eks?.hybrid?.certificates]
-    for folder in folders.compactMap(\.self) {
-      let names = (try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? []
-      paths += names.filter { $0.hasSuffix(".key") }.sorted().map { "\(folder)/\($0)" }
+    let directories = [cluster.pki.userAuthorities, cluster.controlPlane.eks?.hybrid?.certificates]
+    for directory in directories.compactMap(\.self) {
+      let names = (try? FileManager.default.subpathsOfDirectory(atPath: directory)) ?? []
+      paths += names.filter { $0.hasSuffix(".key") }.sorted().map { "\(directory)/\($0)" }
     }
     return paths.filter(SpecFile.isEncrypted(at:))
   }
@@ -110,7 +110,7 @@ package struct RenderOperation: Sendable {
 
   /// Writes a file at a path below the output directory.
   package func write(_ bytes: [UInt8], to name: String, mode: FileMode) throws -> String {
-    let path = "\(folder)/\(name)"
+    let path = "\(directory)/\(name)"
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.endIndex)])
     do {
       try FileManager.default.createDirectory(

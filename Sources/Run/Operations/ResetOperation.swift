@@ -36,7 +36,7 @@ package struct ResetOperation: Sendable {
       let members: [String] = hosts.isEmpty ? session.cluster.members.map(\.name) : []
       let lost: [String] = try await session.fleet.silent(among: members).sorted()
       guard !lost.isEmpty else { return try await remove() }
-      let names: String = ShortList.of(lost)
+      let names: String = NameList.of(lost)
       await session.events(
         .note("warning: these members do not answer, and keep their files: \(names)")
       )
@@ -56,7 +56,7 @@ package struct ResetOperation: Sendable {
     let leaving = hosts.isEmpty ? session.cluster.hosts.map(\.name) : hosts
     let found = try await session.stateReader.observer(for: .reset).observe(leaving: leaving)
     let plan = try Planner.plan(found.observedState, for: .reset)
-    let reach: ResetReach = try session.state.reach(of: found.observedState)
+    let reach: ResetScope = try session.state.reach(of: found.observedState)
     if losesKeys, plan.isEmpty || reach != .member, found.observedState.etcdRecord.mayStillRun {
       throw Failure(
         .state,
@@ -78,10 +78,11 @@ package struct ResetOperation: Sendable {
   }
 
   /// Records that hosts hold no data of etcd any more, so that `up` may create the cluster again.
-  private func forget(_ hosts: [String], reach: ResetReach) throws {
+  private func forget(_ hosts: [String], reach: ResetScope) throws {
     guard session.state.exists else { return }
     // Hosts that left the spec with their data stay on record.
-    let all = reach != .formerMembers && Set(session.cluster.hosts.map(\.name)).isSubset(of: hosts)
+    let all =
+      reach != .previousMembers && Set(session.cluster.hosts.map(\.name)).isSubset(of: hosts)
     let elsewhere: Bool = reach != .member
     let event: EtcdRecord.Event = .reset(hosts, all: all, elsewhere: elsewhere)
     try session.state.record(etcd: try session.state.etcd().after(event))

@@ -34,7 +34,7 @@ package struct SpecFiles: Sendable {
     } catch { try add(error) }
     try check { try Chart.readFiles(of: cluster) }
     for login in cluster.chartLogins where !skips(login.passwordFile) {
-      try check { _ = try ChartLogin(login) }
+      try check { _ = try ChartCredentials(login) }
     }
     for case .url(let url, _) in cluster.manifests {
       warnings.append("\(url) is not checked: only `plan` and `up` download it")
@@ -75,19 +75,19 @@ package struct SpecFiles: Sendable {
     for path in Set(cluster.hosts.compactMap { $0.ssh?.identityFile }).sorted() where !skips(path) {
       if let fault = IdentityFile(path).fault { try add(fault) }
     }
-    if let folder = cluster.pki.userAuthorities, !skips(folder) {
-      try check { try PKIStore.check(userAuthorities: folder) }
+    if let directory = cluster.pki.userAuthorities, !skips(directory) {
+      try check { try PKIStore.check(userAuthorities: directory) }
     }
-    if let folder = cluster.controlPlane.eks?.hybrid?.certificates {
-      for host in cluster.hosts where !skips("\(folder)/\(host.name).key") {
-        try check { _ = try HostCertificate(of: host.name, in: folder) }
+    if let directory = cluster.controlPlane.eks?.hybrid?.certificates {
+      for host in cluster.hosts where !skips("\(directory)/\(host.name).key") {
+        try check { _ = try HostCertificate(of: host.name, in: directory) }
       }
     }
     warnings = warnings.distinct
     for source in cluster.artifacts.sources {
       switch source {
-      case .folder(let path): checkSource(path, isFolder: true)
-      case .bundle(let path): checkSource(Digest.split(from: path).path, isFolder: false)
+      case .directory(let path): checkSource(path, isDirectory: true)
+      case .bundle(let path): checkSource(Digest.split(from: path).path, isDirectory: false)
       case .published, .mirror, .build: break
       }
     }
@@ -110,21 +110,21 @@ package struct SpecFiles: Sendable {
   }
 
   /// Opens a source of binaries; which of them it must have depends on the hosts.
-  private mutating func checkSource(_ path: String, isFolder: Bool) {
+  private mutating func checkSource(_ path: String, isDirectory: Bool) {
     if skips(path) { return }
     var status = stat()
     let why: String
     if access(path, R_OK) != 0 || stat(path, &status) != 0 {
       why = String(cString: strerror(errno))
-    } else if (status.st_mode & S_IFMT == S_IFDIR) != isFolder {
-      why = isFolder ? "it is not a directory" : "it is a directory"
+    } else if (status.st_mode & S_IFMT == S_IFDIR) != isDirectory {
+      why = isDirectory ? "it is not a directory" : "it is a directory"
     } else {
       return
     }
     faults.append(
       Failure(
         .invalidInput,
-        "cannot read the \(isFolder ? "directory" : "bundle") \(path)",
+        "cannot read the \(isDirectory ? "directory" : "bundle") \(path)",
         why: why,
         remedy: "correct its path in spec.artifacts.sources"
       )

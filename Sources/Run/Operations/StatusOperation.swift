@@ -35,7 +35,7 @@ package struct StatusOperation: Sendable {
     // A run that is in progress changes the plan.
     if evidence.activity == .idle { try await reader().addPlan(to: &evidence) }
     let findings = evidence.findings
-    let safety: Safety? =
+    let safety: RecoveryReadiness? =
       evidence.outdatedKeys != nil ? nil : session.state.safety(of: session.cluster, evidence.hosts)
     var hosts = evidence.hosts.map { HostStatus($0, node: nodes[$0.name], findings, safety) }
     for index in hosts.indices where !evidence.unchecked.isEmpty {
@@ -44,8 +44,8 @@ package struct StatusOperation: Sendable {
     return (hosts, findings)
   }
 
-  /// Reads only what `Safety` needs; nil if it does not apply, or cannot be read.
-  package func safety() async -> Safety? {
+  /// Reads only what `RecoveryReadiness` needs; nil if it does not apply, or cannot be read.
+  package func safety() async -> RecoveryReadiness? {
     guard let members = try? await reader().members()
     else { return nil }
     return session.state.safety(of: session.cluster, members)
@@ -72,7 +72,7 @@ package struct StatusOperation: Sendable {
   }
 
   private func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {
-    var found = try await reader().read(withTrials: true)
+    var found = try await reader().read(withProbes: true)
     if let record = try? session.state.read(), let hosts = record.unfinishedRun?.failedHosts {
       // A wait for all nodes names none of them.
       found.evidence.unrepaired = hosts.isEmpty ? Set(record.changedWorkers + [nil]) : Set(hosts)

@@ -18,13 +18,13 @@ package struct UserDataOperation: Sendable {
 
   /// Returns the user data of each host of the spec, without contacting the hosts.
   ///
-  /// `program` is the URL from which instances fetch Kubewright, or its path in their image; nil if
+  /// `binary` is the URL from which instances fetch Kubewright, or its path in their image; nil if
   /// a mirror of the spec has it. `facts` are used if the state directory has none of a host.
   ///
   /// - Throws: `Failure` if instances would have no place to fetch it from, if the static binary is
   ///   missing here, or if their kubelets would be newer than the cluster.
   package func run(
-    _ program: String?,
+    _ binary: String?,
     facts given: HostFacts?
   ) async throws -> [(host: String, text: String)] {
     let cluster = session.cluster
@@ -44,9 +44,9 @@ package struct UserDataOperation: Sendable {
     // Like `up`, this asks EKS for its present release, which no earlier run knows.
     let membership = try await session.stateReader.discovery.membership(facts)
     if let fault = EKSChecks.newerWorkers(membership) { throw fault }
-    var sources: [Architecture: UserData.Program] = [:]
+    var sources: [Architecture: UserData.BinarySource] = [:]
     for architecture in Set(cluster.hosts.map { facts[$0.name]?.architecture ?? .amd64 }) {
-      sources[architecture] = try await source(program, for: architecture)
+      sources[architecture] = try await source(binary, for: architecture)
     }
     var texts: [(host: String, text: String)] = []
     for host in cluster.hosts {
@@ -55,7 +55,7 @@ package struct UserDataOperation: Sendable {
         for: try userFiles.inlined(in: host),
         of: cluster,
         membership,
-        program: source,
+        binary: source,
         registryFiles: registryFiles
       )
       texts.append((host.name, data.cloudConfig))
@@ -64,10 +64,10 @@ package struct UserDataOperation: Sendable {
   }
 
   private func source(
-    _ program: String?,
+    _ binary: String?,
     for architecture: Architecture
-  ) async throws -> UserData.Program {
-    if let program, program.hasPrefix("/") { return .image(path: program) }
+  ) async throws -> UserData.BinarySource {
+    if let binary, binary.hasPrefix("/") { return .image(path: binary) }
     let cluster = session.cluster
     var request = cluster.artifactRequest(for: architecture)
     request.needed = [.kubewright]
@@ -82,7 +82,7 @@ package struct UserDataOperation: Sendable {
     let mirror = cluster.artifacts.sources.lazy.compactMap { source in
       if case .mirror(let base) = source { base } else { nil }
     }.first
-    guard let url = program ?? mirror.map({ "\($0)/kubewright/\(file.digest.short)/kubewright" })
+    guard let url = binary ?? mirror.map({ "\($0)/kubewright/\(file.digest.short)/kubewright" })
     else {
       throw Failure(
         .invalidInput,

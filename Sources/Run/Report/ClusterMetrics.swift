@@ -45,7 +45,7 @@ package struct ClusterMetrics {
     )
   }
 
-  package mutating func add(safety: Safety) {
+  package mutating func add(safety: RecoveryReadiness) {
     func known(_ value: Int64?) -> [Sample] { value.map { [([:], $0)] } ?? [] }
     add(
       "etcd_copy_timestamp_seconds",

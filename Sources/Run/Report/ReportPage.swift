@@ -185,7 +185,7 @@ package struct ReportPage {
       ["Started", "Changes", "Units and objects", "Hosts", "Result"],
       report.runs.map { (run: ClusterReport.Run) -> [String] in
         let units: [String] = run.units.sorted().map { $0.replacing(".service", with: "") }
-        let names: [String] = units + (run.objects.isEmpty ? [] : [ShortList.of(run.objects)])
+        let names: [String] = units + (run.objects.isEmpty ? [] : [NameList.of(run.objects)])
         return [
           text(run.start), text(changes(of: run)), text(names.joined(separator: ", ")),
           text(run.hosts.sorted().joined(separator: ", ")), result(of: run),
@@ -202,7 +202,7 @@ package struct ReportPage {
     let objects: Int = run.objects.count
     if objects > 0 { parts.append("\(objects) API object\(objects == 1 ? "" : "s")") }
     if !run.removedHosts.isEmpty {
-      parts.append("reset \(ShortList.of(run.removedHosts.sorted()))")
+      parts.append("reset \(NameList.of(run.removedHosts.sorted()))")
     }
     return parts.isEmpty ? "no files, units or objects" : parts.joined(separator: ", ")
   }
@@ -226,7 +226,7 @@ package struct ReportPage {
           text("\(check.id) \(check.description)"),
           mark(check.verdict.rawValue, isGood: check.verdict == .pass)
             + text(check.exception.map { ", on purpose: \($0)" } ?? ""),
-          text(ShortList.of(check.hosts)), "<code>\(text(check.seen))</code>",
+          text(NameList.of(check.hosts)), "<code>\(text(check.seen))</code>",
           check.verdict == .fail ? "<code>\(text(check.fix))</code>" : "",
         ]
       },

@@ -13,19 +13,19 @@ import Foundation
 ///
 /// All text enters through `add`, so no secret reaches the disk.
 struct BundleDirectory: Sendable {
-  private let folder: PrivateDirectory
+  private let directory: PrivateDirectory
   private let name: String
   private let redactor: Redactor
 
   /// `name` is the directory that the archive unpacks to.
   init(name: String, redactor: Redactor) throws {
-    folder = try PrivateDirectory()
+    directory = try PrivateDirectory()
     self.name = name
     self.redactor = redactor
   }
 
   func add(_ text: String, as file: String) throws {
-    let path = "\(folder.path)/\(name)/\(file)"
+    let path = "\(directory.path)/\(name)/\(file)"
     // A failure shows when the file is written.
     try? FileManager.default.createDirectory(
       at: URL(filePath: path).deletingLastPathComponent(),
@@ -42,8 +42,9 @@ struct BundleDirectory: Sendable {
 
   /// Writes a .tar.gz with mode 0600.
   func pack(to path: String) async throws {
-    let archive = "\(folder.path)/bundle.tar.gz"
-    let outcome = try await LocalCommand("tar", "-czf", archive, "-C", folder.path, name).outcome()
+    let archive = "\(directory.path)/bundle.tar.gz"
+    let outcome = try await LocalCommand("tar", "-czf", archive, "-C", directory.path, name)
+      .outcome()
     guard outcome.exitCode == 0, let bytes = FileManager.default.contents(atPath: archive) else {
       throw Failure(
         .state,

@@ -25,7 +25,7 @@ package struct HostLog: Sendable {
     }
     self.member = member
     services = session.cluster.services(on: member.spec)
-    unit = services.first { $0.program == name }?.unit ?? name
+    unit = services.first { $0.binary == name }?.unit ?? name
   }
 
   /// Passes each line to `show`; with `follows`, also new ones until the task is cancelled.
@@ -74,7 +74,7 @@ package struct HostLog: Sendable {
         host: member.spec.name,
         "there is no unit '\(unit)', and no log of one",
         remedy: "the cluster's services there are "
-          + services.map(\.program).joined(separator: ", ")
+          + services.map(\.binary).joined(separator: ", ")
       )
     }
     guard result.exitCode == 0 else {

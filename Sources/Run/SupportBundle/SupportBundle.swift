@@ -41,10 +41,10 @@ package struct SupportBundle: Sendable {
 
   /// Writes the file, and returns what it lacks, with the reasons.
   ///
-  /// `program` is the version of Kubewright. The checks (`verifies`) start test pods; nothing else
+  /// `binary` is the version of Kubewright. The checks (`verifies`) start test pods; nothing else
   /// changes the cluster.
   /// - Throws: `Failure` if the file cannot be written.
-  package func write(to path: String, program: String, logs: LogRange, verifies: Bool)
+  package func write(to path: String, binary: String, logs: LogRange, verifies: Bool)
     async throws -> [String]
   {
     var gaps = unreadable.map { "\($0) cannot be read, so its secret is redacted only by pattern" }
@@ -55,7 +55,7 @@ package struct SupportBundle: Sendable {
       gaps += try await collect(file, text)
     }
     let summary =
-      ["Support bundle of \(session.cluster.name), \(Timestamp.now()), by Kubewright \(program)"]
+      ["Support bundle of \(session.cluster.name), \(Timestamp.now()), by Kubewright \(binary)"]
       + ["", gaps.isEmpty ? "Everything was collected." : "Missing:"] + gaps
     try files.add(summary.joined(separator: "\n") + "\n", as: "README.txt")
     try await files.pack(to: path)
@@ -106,12 +106,12 @@ package struct SupportBundle: Sendable {
   private func hosts(_ logs: LogRange) async throws -> [String] {
     await session.events(.phase("collect logs"))
     let outcomes = try await session.fleet.each { member in
-      let folder = "hosts/\(member.spec.name)"
+      let directory = "hosts/\(member.spec.name)"
       let units = session.cluster.services(on: member.spec).map(\.unit)
       let host = HostFiles(units: units, range: logs)
       let output = try await member.output(of: host.script, within: .seconds(600))
-      for (name, text) in host.parse(output) { try files.add(text, as: "\(folder)/\(name)") }
-      let gaps = try await collect("\(folder)/facts.json") {
+      for (name, text) in host.parse(output) { try files.add(text, as: "\(directory)/\(name)") }
+      let gaps = try await collect("\(directory)/facts.json") {
         try BundleDirectory.json(await member.access.probe().facts)
       }
       await session.events(.hostDone(phase: "collect logs", host: member.spec.name))

@@ -96,7 +96,7 @@ struct CertificateChecks: Sendable {
 
   /// The certificates that a service shows, in the order of its ports.
   private static func leaves(of service: HostService, on host: String) -> [LeafName] {
-    switch service.program {
+    switch service.binary {
     case "etcd": [.etcdServer(host: host), .etcdPeer(host: host)]
     case "kube-apiserver": [.apiServer(host: host)]
     case "kubelet": [.kubeletServer(host: host)]

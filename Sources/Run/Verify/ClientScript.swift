@@ -23,12 +23,12 @@ struct ClientScript {
   var text: String { Self.functions + tests.map { "{ \($0); } &\n" }.joined() + "wait\necho end\n" }
 
   /// Returns the script of a server that answers with the name of its node.
-  static func server(on node: String, folder: String = "/tmp/www") -> String {
-    Shell.library(PackageResources.server_sh) + "\nserve \(Shell.command([folder, node]))\n"
+  static func server(on node: String, directory: String = "/tmp/www") -> String {
+    Shell.library(PackageResources.server_sh) + "\nserve \(Shell.command([directory, node]))\n"
   }
 
   private func report(
-    _ question: PodReport.Question,
+    _ question: PodReport.Query,
     mark: String = "",
     tries: Int? = nil,
     seconds: Int = 0,

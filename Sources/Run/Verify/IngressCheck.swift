@@ -7,7 +7,7 @@ import Values
 /// Checks that Traefik passes a request to the pod that a new Ingress names.
 struct IngressCheck: Sendable {
   /// The address at which clients reach Traefik with plain HTTP.
-  struct Entrance: Sendable, CustomStringConvertible {
+  struct HTTPEndpoint: Sendable, CustomStringConvertible {
     var address: IPAddress
     var port: Int
     /// The node of one of Traefik's pods.
@@ -66,7 +66,7 @@ struct IngressCheck: Sendable {
   }
 
   /// Returns the outermost address that the chart's values provide; nil if they provide none.
-  private func findEntrance() async throws -> Entrance? {
+  private func findEntrance() async throws -> HTTPEndpoint? {
     let (running, services) = try await (list("pods"), list("services"))
     let remedy = "run `kubewright up`, and see `kubectl get -n traefik pods,services`"
     guard let pod = running.first(where: Self.isReady),
@@ -83,14 +83,14 @@ struct IngressCheck: Sendable {
         isTransient: true
       )
     }
-    func at(_ address: IPAddress?, _ number: JSONValue?) -> Entrance? {
+    func at(_ address: IPAddress?, _ number: JSONValue?) -> HTTPEndpoint? {
       guard let address, let number = number?.integer else { return nil }
-      return Entrance(address: address, port: number, node: pod["spec"]?["nodeName"]?.string)
+      return HTTPEndpoint(address: address, port: number, node: pod["spec"]?["nodeName"]?.string)
     }
     let admitsAll = spec?["loadBalancerSourceRanges"]?[0] == nil
     let ownPort = Self.webPort(of: pod["spec"]?["containers"]?[0])
     let clusterIP = IPAddress(spec?["clusterIP"]?.string ?? "")
-    let entrances: [Entrance?] = [
+    let entrances: [HTTPEndpoint?] = [
       at(admitsAll ? balanced : nil, port?["port"]), at(host, ownPort?["hostPort"]),
       at(host, port?["nodePort"]), at(clusterIP, port?["port"]),
     ]

@@ -123,7 +123,7 @@ struct LoadBalancerCheck: Sendable {
       error = arp?.text ?? report.end
     }
     throw CheckFailure(
-      "MetalLB announces \(address), but ARP does not find it from \(ShortList.of(clients)): "
+      "MetalLB announces \(address), but ARP does not find it from \(NameList.of(clients)): "
         + "\(error); the L2Advertisement must include that network's interface, and the network "
         + "must let hosts take addresses by themselves, which clouds and some Wi-Fi adapters do not"
     )

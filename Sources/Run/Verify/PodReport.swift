@@ -5,7 +5,7 @@
 /// A line has two words for the test, then `ok` or `failed`, then the answer or the error.
 struct PodReport {
   /// A test that the pod runs.
-  enum Question: Equatable {
+  enum Query: Equatable {
     /// Connects to the server pod on a node.
     case pod(node: String)
     /// Asks the server pod on a node which address this pod has.
@@ -62,7 +62,7 @@ struct PodReport {
   }
 
   /// The result of a test.
-  struct Answer: Equatable {
+  struct Response: Equatable {
     var succeeded: Bool
     /// The words of its output, or of its error.
     var words: [String]
@@ -102,17 +102,17 @@ struct PodReport {
   var end: String { lines.last.map { Check.brief($0.joined(separator: " ")) } ?? "nothing" }
 
   /// Returns the result of a test; nil if the log has none.
-  func answer(to question: Question) -> Answer? {
+  func answer(to question: Query) -> Response? {
     lines.first {
       $0.count >= 3 && $0.starts(with: question.words) && ["ok", "failed"].contains($0[2])
     }
-    .map { Answer(succeeded: $0[2] == "ok", words: Array($0.dropFirst(3))) }
+    .map { Response(succeeded: $0[2] == "ok", words: Array($0.dropFirst(3))) }
   }
 
   /// Returns a check for each question; a missing answer is a failure.
   ///
   /// `tunnel` has the ports that carry pods' packets between nodes.
-  func checks(of questions: [Question], from source: String, tunnel: [String] = []) -> [Check] {
+  func checks(of questions: [Query], from source: String, tunnel: [String] = []) -> [Check] {
     questions.compactMap { question in
       let answer = answer(to: question)
       func check(

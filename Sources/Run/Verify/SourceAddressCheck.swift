@@ -12,7 +12,7 @@ import Values
 struct SourceAddressCheck {
   let cluster: ClusterSpec
   /// The addresses of the client pod, or why they are not known.
-  let own: PodReport.Answer?
+  let own: PodReport.Response?
 
   /// Judges what the servers on `peers` have seen; nil if none of them was reached.
   func check(_ report: PodReport, peers: [String], from source: String) -> Check? {
@@ -29,7 +29,7 @@ struct SourceAddressCheck {
     )
   }
 
-  private func verdict(_ answers: [(node: String, answer: PodReport.Answer)]) -> (Bool, String) {
+  private func verdict(_ answers: [(node: String, answer: PodReport.Response)]) -> (Bool, String) {
     guard let own, own.succeeded else {
       return (false, "not tried: the pod cannot list its addresses: \(own?.text ?? "no result")")
     }
@@ -45,7 +45,7 @@ struct SourceAddressCheck {
       }
       seen = address
     }
-    let nodes = ShortList.of(answers.map(\.node))
+    let nodes = NameList.of(answers.map(\.node))
     return (true, "seen as \(seen?.description ?? "") on \(nodes)")
   }
 

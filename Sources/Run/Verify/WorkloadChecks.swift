@@ -134,7 +134,7 @@ struct WorkloadChecks: Sendable {
       ).involving(node)
     }
     guard let pull = unpulled.first.flatMap({ problems[$0] as? PullFailure }) else { return checks }
-    let subject = "on \(ShortList.of(unpulled))"
+    let subject = "on \(NameList.of(unpulled))"
     return checks + [Check(area: "pod", subject: subject, passed: false, detail: pull.description)]
   }
 
@@ -267,7 +267,7 @@ struct WorkloadChecks: Sendable {
     of name: String,
     with partner: String? = nil,
     from source: String,
-    _ questions: [PodReport.Question],
+    _ questions: [PodReport.Query],
     others: [String] = []
   ) async throws -> ([Check], PodReport?) {
     do {
@@ -280,7 +280,7 @@ struct WorkloadChecks: Sendable {
       let own: [OpenPort] = cluster.network.podNetwork?.ports ?? []
       let ports: [OpenPort] = own + cluster.presetPorts.filter { $0.clients == .tunnelEnds }
       let tunnel: [String] = ports.map { "\($0.range())/\($0.transport)" }
-      func checks(_ part: PodReport, _ asked: [PodReport.Question], _ source: String) -> [Check] {
+      func checks(_ part: PodReport, _ asked: [PodReport.Query], _ source: String) -> [Check] {
         asked.flatMap { question in
           part.checks(of: [question], from: source, tunnel: tunnel).map {
             $0.involving(question.node)
@@ -322,7 +322,7 @@ struct WorkloadChecks: Sendable {
   }
 
   /// The tests of a client in the pod network.
-  private func questions(to peers: [HostSpec]) -> [PodReport.Question] {
+  private func questions(to peers: [HostSpec]) -> [PodReport.Query] {
     peers.map { .pod(node: $0.name) } + (guarded.isEmpty ? [] : [.dial])
       + guarded.map { .etcd(host: $0.name) } + [.service]
       + names.map { .name($0) } + (names.isEmpty ? [] : [.serviceName])

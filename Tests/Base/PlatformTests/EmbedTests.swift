@@ -34,10 +34,10 @@ struct EmbedTests {
     try #require(embedded.exitCode == 0, "\(embedded.error)")
     try scratch.write(scratch.text(of: "main.swift") + printing, to: "main.swift")
 
-    let program = "\(scratch.path)/main"
-    let compiled = try await Command.run("swiftc", "-warnings-as-errors", source, "-o", program)
+    let binary = "\(scratch.path)/main"
+    let compiled = try await Command.run("swiftc", "-warnings-as-errors", source, "-o", binary)
     try #require(compiled.exitCode == 0, "\(compiled.error)")
-    let printed = try await Command.run(program).output
+    let printed = try await Command.run(binary).output
     let expected: String = Self.texts.map { "\(Array($0.utf8))\n" }.joined()
     #expect(printed == expected)
   }

@@ -29,8 +29,8 @@ import Foundation
     let scratch = try Scratch()
     let missing = reason { _ = try Data(contentsOf: URL(filePath: "\(scratch.path)/missing")) }
     #expect(missing == "No such file or directory")
-    let folder = reason { _ = try Data(contentsOf: URL(filePath: scratch.path)) }
-    #expect(folder == "Is a directory")
+    let directory = reason { _ = try Data(contentsOf: URL(filePath: scratch.path)) }
+    #expect(directory == "Is a directory")
   }
 
   @Test(arguments: [

@@ -79,7 +79,7 @@ import Foundation
   @Test(
     "the kind of a path is that of a link's target",
     arguments: [
-      ("folder", .folder), ("folder/file", .file), ("link", .folder), ("broken", nil),
+      ("folder", .directory), ("folder/file", .file), ("link", .directory), ("broken", nil),
       ("missing", nil), ("folder\0", nil),
     ] as [(String, PathKind?)]
   )
@@ -94,12 +94,12 @@ import Foundation
     #expect(try await LocalCommand("printenv", "COPYFILE_DISABLE").outcome().output == "1\n")
   }
 
-  @Test func `a command gets its input, environment and folder`() async throws {
+  @Test func `a command gets its input, environment and directory`() async throws {
     let script = "cat; echo $A ${HOME-none}; pwd -P; echo why >&2; echo taken >&2; exit 3"
     let command = LocalCommand(
       ["sh", "-c", script],
       environment: ["A": "b", "HOME": nil],
-      folder: "/"
+      directory: "/"
     )
     let outcome = try await command.outcome(input: "in\n") { $0 == "taken" }
     #expect(outcome.exitCode == 3)

@@ -38,7 +38,7 @@ struct SpecFileTests {
 }
 
 @Suite(.enabled(if: RealSOPS.isPresent, "KUBEWRIGHT_PROGRAMS has no sops"))
-struct FileSOPSRealProgramTests {
+struct FileSOPSRealBinaryTests {
   private static let samples: [SOPSFormat: [UInt8]] = [
     .yaml: Array("a: b\n---\nc: 1\n".utf8), .json: Array("{\n\t\"a\": \"b\"\n}\n".utf8),
     .binary: [0xFF, 0, 0x0D, 0x0A], .dotenv: Array("A=b\n".utf8), .ini: Array("[s]\na = b\n".utf8),

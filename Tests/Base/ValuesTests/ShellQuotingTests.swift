@@ -61,9 +61,9 @@ import Values
   }
 
   private static func run(_ shell: String, _ script: String) throws -> [UInt8] {
-    let folder = try Scratch()
-    let path = try folder.write(script, to: "script")
-    defer { folder.remove() }
+    let directory = try Scratch()
+    let path = try directory.write(script, to: "script")
+    defer { directory.remove() }
     let (output, code) = try Command.shell("\(shell) \(path)")
     #expect(code == 0)
     return output

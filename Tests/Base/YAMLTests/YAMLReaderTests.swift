@@ -6,7 +6,7 @@ import YAML
 
 @Suite struct YAMLReaderTests {
   private func fault(_ text: String) -> String? {
-    do throws(YAMLFault) {
+    do throws(YAMLError) {
       var reader = try YAMLReader(text, file: "a")
       while try reader.next() != nil {}
       return nil

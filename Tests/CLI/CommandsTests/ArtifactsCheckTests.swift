@@ -18,8 +18,8 @@ struct ArtifactsCheckTests {
 
   /// Everything that the spec names is on this machine, and nothing listens there.
   @Test func asksTheMirrorsOfTheSpec() async throws {
-    let kubewright = try Program()
-    try kubewright.folder.write(
+    let kubewright = try CLIRunner()
+    try kubewright.directory.write(
       """
       apiVersion: kubewright/v1alpha1
       kind: Cluster
@@ -38,7 +38,7 @@ struct ArtifactsCheckTests {
       """,
       to: "cluster.yaml"
     )
-    try kubewright.folder.write(
+    try kubewright.directory.write(
       """
       {apiVersion: v1, kind: Pod, metadata: {name: a},
        spec: {containers: [{name: a, image: "127.0.0.1:1/a:1"}]}}
@@ -46,7 +46,7 @@ struct ArtifactsCheckTests {
       to: "pod.yaml"
     )
     for image in ["pause", "busybox"] {
-      try kubewright.folder.write("", to: "programs/\(image).tar")
+      try kubewright.directory.write("", to: "programs/\(image).tar")
     }
     let outcome = try await kubewright(
       "artifacts",
@@ -55,7 +55,9 @@ struct ArtifactsCheckTests {
       "amd64",
       "-o",
       "json",
-      environment: ["XDG_CACHE_HOME": kubewright.folder.path, "https_proxy": "http://127.0.0.1:1"]
+      environment: [
+        "XDG_CACHE_HOME": kubewright.directory.path, "https_proxy": "http://127.0.0.1:1",
+      ]
     )
     #expect(outcome.code == 1)
     #expect(

@@ -16,10 +16,10 @@ import Foundation
 /// Commands, exit codes and streams, which scripts rely on.
 @Suite(.needsPackages) struct CommandLineTests {
   @Test func theExampleIsValid() async throws {
-    let kubewright = try Program()
+    let kubewright = try CLIRunner()
     let example = try await kubewright("init")
     #expect(example.code == 0)
-    try kubewright.folder.write(example.output, to: "cluster.yaml")
+    try kubewright.directory.write(example.output, to: "cluster.yaml")
     let checked = try await kubewright("validate")
     #expect(checked.code == 0)
     #expect(checked.output.isEmpty, "standard output is for results only")
@@ -29,8 +29,8 @@ import Foundation
   }
 
   @Test func errorsInTheSpecHaveAPositionAndExit2() async throws {
-    let kubewright = try Program()
-    try kubewright.folder.write(
+    let kubewright = try CLIRunner()
+    try kubewright.directory.write(
       "apiVersion: kubewright/v1alpha1\nkind: Cluster\nmetdata: {name: a}\n",
       to: "cluster.yaml"
     )
@@ -52,7 +52,7 @@ import Foundation
     ["kubeconfig", "--issuer=https://a.example"],
   ])
   func wrongUsageExits64(arguments: [String]) async throws {
-    let kubewright = try Program()
+    let kubewright = try CLIRunner()
     let outcome =
       switch arguments.count {
       case 1: try await kubewright(arguments[0])
@@ -66,7 +66,7 @@ import Foundation
 
   @Test(arguments: ["plan", "up", "status", "verify", "kubeconfig", "render"])
   func aMissingSpecIsReported(verb: String) async throws {
-    let kubewright = try Program()
+    let kubewright = try CLIRunner()
     let outcome =
       verb == "render" ? try await kubewright(verb, "-o", "out") : try await kubewright(verb)
     #expect(outcome.code == 2)
@@ -77,14 +77,14 @@ import Foundation
 
   @Test("text from elsewhere does not control the terminal")
   func controlCharacters() async throws {
-    let kubewright = try Program()
+    let kubewright = try CLIRunner()
     let outcome = try await kubewright("validate", "-f", "a\u{1b}[2J\u{9b}1A\u{202e}")
     #expect(outcome.errors.contains("cannot read the spec a\\u001b[2J\\u009b1A\\u202e: "))
   }
 
-  @Test func aRelativeSourceFolderStartsAtTheSpec() async throws {
-    let kubewright = try Program()
-    let place = kubewright.folder
+  @Test func aRelativeSourceDirectoryStartsAtTheSpec() async throws {
+    let kubewright = try CLIRunner()
+    let place = kubewright.directory
     try place.write(
       """
       apiVersion: kubewright/v1alpha1
@@ -117,46 +117,46 @@ import Foundation
   }
 
   @Test func withDetailedExitcodeAnInvalidSpecExits1() async throws {
-    let kubewright = try Program()
-    try kubewright.folder.write("kind: [", to: "cluster.yaml")
+    let kubewright = try CLIRunner()
+    try kubewright.directory.write("kind: [", to: "cluster.yaml")
     #expect(try await kubewright("plan", "--detailed-exitcode").code == 1)
   }
 
   @Test func pruneAsksBeforeItRemovesUnusedFiles() async throws {
-    let kubewright = try Program()
+    let kubewright = try CLIRunner()
     let path = "kubewright/artifacts/programs/v1.20.2/amd64/build-2/kubelet"
-    try kubewright.folder.write("x", to: path)
+    try kubewright.directory.write("x", to: path)
     let record = """
       {"artifact": {"name": "kubelet", "version": "v1.20.2", "architecture": "amd64",
         "digest": "\(String(repeating: "0", count: 64))", "size": 3145728, "path": "/old", "source": "build"},
        "status": {"size": 1, "modified": 1}}
       """
-    try kubewright.folder.write(record, to: path + ".json")
+    try kubewright.directory.write(record, to: path + ".json")
     try FileManager.default.setAttributes(
       [.modificationDate: Date(timeIntervalSince1970: 1)],
-      ofItemAtPath: "\(kubewright.folder.path)/\(path).json"
+      ofItemAtPath: "\(kubewright.directory.path)/\(path).json"
     )
-    let environment = ["XDG_CACHE_HOME": kubewright.folder.path]
+    let environment = ["XDG_CACHE_HOME": kubewright.directory.path]
     let asked = try await kubewright("artifacts", "prune", environment: environment)
     #expect(asked.code == 1 && asked.errors.contains("pass --yes"), "\(asked.errors)")
     #expect(asked.errors.contains("kubelet  v1.20.2  amd64"))
     let pruned = try await kubewright("artifacts", "prune", "--yes", environment: environment)
     #expect(pruned.output == "Removed 1 file (3 MiB).\n", "\(pruned.errors)")
-    #expect(!FileManager.default.fileExists(atPath: "\(kubewright.folder.path)/\(path)"))
+    #expect(!FileManager.default.fileExists(atPath: "\(kubewright.directory.path)/\(path)"))
     let again = try await kubewright("artifacts", "prune", environment: environment)
     #expect(again.code == 0 && again.output.hasPrefix("Nothing to remove"))
   }
 
   @Test func verifyWithoutAClusterHasARemedy() async throws {
-    let kubewright = try Program()
-    try await kubewright.folder.write(kubewright("init").output, to: "cluster.yaml")
+    let kubewright = try CLIRunner()
+    try await kubewright.directory.write(kubewright("init").output, to: "cluster.yaml")
     let outcome = try await kubewright("verify")
     #expect(outcome.code == 1)
     #expect(outcome.errors.contains("`kubewright state recover`"))
   }
 
   @Test func theSchemaIsJSON() async throws {
-    let kubewright = try Program()
+    let kubewright = try CLIRunner()
     let schema = try await kubewright("schema")
     #expect(schema.code == 0)
     let object = try JSONDecoder().decode(SchemaHead.self, from: Data(schema.output.utf8))
@@ -168,7 +168,7 @@ import Foundation
   }
 
   @Test func maxPodsFollowsTheFormula() async throws {
-    let kubewright = try Program()
+    let kubewright = try CLIRunner()
     let outcome = try await kubewright(
       "eks",
       "max-pods",
@@ -183,7 +183,7 @@ import Foundation
   }
 
   @Test func tokensAreExecCredentialsWithoutTheSecretKey() async throws {
-    let kubewright = try Program()
+    let kubewright = try CLIRunner()
     let outcome = try await kubewright(
       "eks",
       "token",
@@ -221,8 +221,8 @@ import Foundation
       print(server.server_port, flush=True)
       server.serve_forever()
       """
-    try await TLSServer.with(program: eks) { server in
-      let kubewright = try Program()
+    try await TLSServer.with(script: eks) { server in
+      let kubewright = try CLIRunner()
       let spec = """
         apiVersion: kubewright/v1alpha1
         kind: Cluster
@@ -236,7 +236,7 @@ import Foundation
               endpoints: {eks: "http://127.0.0.1:\(server.port)"}
           hosts: [{name: here}]
         """
-      try kubewright.folder.write(spec, to: "cluster.yaml")
+      try kubewright.directory.write(spec, to: "cluster.yaml")
       let outcome = try await kubewright(
         "render",
         "--format",

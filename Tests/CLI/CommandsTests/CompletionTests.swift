@@ -28,8 +28,8 @@ import Testing
 
   @Test(arguments: lines)
   func `bash completes names`(words: String, offered: String) async throws {
-    let folder: Scratch = try Scratch()
-    defer { withExtendedLifetime(folder) {} }
+    let directory: Scratch = try Scratch()
+    defer { withExtendedLifetime(directory) {} }
     let script: String = """
       printf %s "$1" | tee cluster.yaml >two.yaml
       echo '    - {name: worker, ssh: root@192.0.2.2, roles: [worker]}' >>two.yaml
@@ -43,8 +43,8 @@ import Testing
       _kubewright "$0" "${COMP_WORDS[COMP_CWORD]}" "${COMP_WORDS[COMP_CWORD - 1]}"
       echo "${COMPREPLY[*]}"
       """
-    let command: [String] = ["bash", "-c", script, Program.path, Self.start]
-    let outcome: LocalCommand.Outcome = try await LocalCommand(command, folder: folder.path)
+    let command: [String] = ["bash", "-c", script, CLIRunner.path, Self.start]
+    let outcome: LocalCommand.Outcome = try await LocalCommand(command, directory: directory.path)
       .outcome()
     #expect(outcome.output == offered + "\n")
     #expect(outcome.error.isEmpty)
@@ -52,7 +52,7 @@ import Testing
 
   @Test(arguments: ["bash", "zsh", "fish"])
   func `the command prints the script of the packages`(shell: String) async throws {
-    let kubewright: Program = try Program()
+    let kubewright: CLIRunner = try CLIRunner()
     let script: String = try await kubewright("completion", shell).output
     let packaged: String = try await kubewright("--generate-completion-script", shell).output
     #expect(script.contains("---completion logs"))

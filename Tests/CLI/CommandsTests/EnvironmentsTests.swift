@@ -10,16 +10,16 @@ struct EnvironmentsTests {
 
   @Test(arguments: [("dev", 2), ("staging", 2), ("prod", 4)])
   func aPrintedSpecNeedsNoOtherSpec(name: String, hosts: Int) async throws {
-    let program = try Program()
-    let printed = try await program("validate", "--print", "\(Self.example)/\(name).yaml")
+    let cli = try CLIRunner()
+    let printed = try await cli("validate", "--print", "\(Self.example)/\(name).yaml")
     #expect(printed.code == 0, "\(printed.errors)")
     let text = printed.output.replacing("charts/shop", with: "\(Self.example)/charts/shop")
-    try program.folder.write(text, to: "cluster.yaml")
-    #expect(try await program("validate").errors.contains("\(hosts) hosts: no errors"))
+    try cli.directory.write(text, to: "cluster.yaml")
+    #expect(try await cli("validate").errors.contains("\(hosts) hosts: no errors"))
   }
 
   @Test func aSecondFileGetsAWarning() async throws {
-    let result = try await Program()("validate", "-f", "a.yaml", "-f", "\(Self.example)/dev.yaml")
+    let result = try await CLIRunner()("validate", "-f", "a.yaml", "-f", "\(Self.example)/dev.yaml")
     #expect(result.code == 0 && result.errors.contains("`extends`"))
   }
 
@@ -31,7 +31,7 @@ struct EnvironmentsTests {
   func execRefusesBeforeItConnects(a: String, b: String, c: String, code: Int32, message: String)
     async throws
   {
-    let result = try await Program()("exec", "-f", "\(Self.example)/dev.yaml", a, b, c)
+    let result = try await CLIRunner()("exec", "-f", "\(Self.example)/dev.yaml", a, b, c)
     #expect(result.code == code && result.errors.contains(message), "\(result.errors)")
   }
 }

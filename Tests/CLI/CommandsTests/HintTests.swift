@@ -23,10 +23,10 @@ import Testing
 
   @Test(arguments: hints)
   func `wrong usage gets a related hint or none`(words: String, ending: String) async throws {
-    let folder: Scratch = try Scratch()
-    defer { withExtendedLifetime(folder) {} }
-    let command: [String] = ["sh", "-c", "\"$0\" \(words)", Program.path]
-    let outcome: LocalCommand.Outcome = try await LocalCommand(command, folder: folder.path)
+    let directory: Scratch = try Scratch()
+    defer { withExtendedLifetime(directory) {} }
+    let command: [String] = ["sh", "-c", "\"$0\" \(words)", CLIRunner.path]
+    let outcome: LocalCommand.Outcome = try await LocalCommand(command, directory: directory.path)
       .outcome()
     let first: String = String(outcome.error.prefix { $0 != "\n" })
     #expect(outcome.exitCode == 64)

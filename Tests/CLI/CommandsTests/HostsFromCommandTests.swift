@@ -19,29 +19,29 @@ import Foundation
       {"group": "workers", "name": "worker-1", "ssh": {"address": "192.0.2.21"}}]}}
     """
 
-  private func program() throws -> Program {
+  private func cli() throws -> CLIRunner {
     let root = "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
     let spec = try Data(contentsOf: URL(filePath: "\(root)/examples/terraform/cluster.yaml"))
-    let program = try Program()
-    try program.folder.write(Array(spec), to: "cluster.yaml")
-    return program
+    let cli = try CLIRunner()
+    try cli.directory.write(Array(spec), to: "cluster.yaml")
+    return cli
   }
 
   /// PowerShell's `>` writes UTF-16.
   @Test(arguments: [[], [0xEF, 0xBB, 0xBF], [0xFF, 0xFE]] as [[UInt8]])
   func readsEachEncoding(mark: [UInt8]) async throws {
-    let kubewright = try program()
+    let kubewright = try cli()
     let padding: [UInt8] = mark.count == 2 ? [0] : []
     let bytes: [UInt8] = Self.hosts.utf8.flatMap { [$0] + padding }
-    try kubewright.folder.write(mark + bytes, to: "hosts.json")
+    try kubewright.directory.write(mark + bytes, to: "hosts.json")
     let outcome = try await kubewright("validate")
     #expect(outcome.code == 0)
     #expect(outcome.errors.hasSuffix("2 hosts: no errors\n"))
   }
 
   @Test func onlyCommandsThatReadDoWithoutTheKey() async throws {
-    let kubewright = try program()
-    let folder = kubewright.folder
+    let kubewright = try cli()
+    let directory = kubewright.directory
     let start = """
       apiVersion: kubewright/v1alpha1
       kind: Cluster
@@ -51,12 +51,12 @@ import Foundation
 
       """
     let value = "ENC[AES256_GCM,data:AA==,iv:AA==,tag:AA==,type:str]"
-    try folder.write(start + "  hostsFrom: {file: hosts.json}", to: "cluster.yaml")
-    try folder.write(
+    try directory.write(start + "  hostsFrom: {file: hosts.json}", to: "cluster.yaml")
+    try directory.write(
       #"{"hosts": "\#(value)", "sops": {"mac": "\#(value)", "lastmodified": "2026-01-01T00:00:00Z"}}"#,
       to: "hosts.json"
     )
-    let state = StateDirectory(besideSpec: "\(folder.path)/cluster.yaml", cluster: "one")
+    let state = StateDirectory(besideSpec: "\(directory.path)/cluster.yaml", cluster: "one")
     let hosts = "  hosts: [{name: a, ssh: '127.0.0.1:1', roles: [etcd, control-plane, worker]}]"
     try state.create()
     try state.update { $0.agreedSpec = start + hosts }
@@ -67,7 +67,7 @@ import Foundation
   }
 
   @Test func aMissingFileIsAnErrorUnlessItIsAllowed() async throws {
-    let kubewright = try program()
+    let kubewright = try cli()
     let strict = try await kubewright("validate")
     #expect(strict.code == 2)
     #expect(strict.errors.contains("cannot read the file of hosts"))

@@ -17,11 +17,11 @@ import Values
     var files: Scratch { server.scratch }
 
     /// `shell` runs the commands of sessions.
-    init(_ number: Int, in folder: Scratch, shell: String = "sh", _ option: String = "")
+    init(_ number: Int, in directory: Scratch, shell: String = "sh", _ option: String = "")
       async throws
     {
-      let id = try folder.write(String(repeating: "\(number)", count: 32), to: "id-\(number)")
-      let machine = try folder.write(
+      let id = try directory.write(String(repeating: "\(number)", count: 32), to: "id-\(number)")
+      let machine = try directory.write(
         """
         set -e
         echo ubuntu >/proc/sys/kernel/hostname
@@ -51,18 +51,18 @@ import Values
     }
   }
 
-  private let kubewright: Program
+  private let kubewright: CLIRunner
 
-  init() throws { kubewright = try Program() }
+  init() throws { kubewright = try CLIRunner() }
 
   /// Writes the file `config` with an alias for each host, and its known_hosts.
   private func configure(_ hosts: [Host], known: String) throws {
-    let file = try kubewright.folder.write(known, to: "known hosts")
+    let file = try kubewright.directory.write(known, to: "known hosts")
     let aliases = hosts.map {
       "Host \($0.alias)\nHostName 127.0.0.1\nPort \($0.server.port)\n"
         + "IdentityFile \($0.files.path)/login\n"
     }
-    try kubewright.folder.write(
+    try kubewright.directory.write(
       aliases.joined() + "Host *\nUser root\nUserKnownHostsFile \"\(file)\"\nIdentityAgent none\n"
         + "GlobalKnownHostsFile /dev/null\nStrictHostKeyChecking no\n",
       to: "config"
@@ -70,23 +70,23 @@ import Values
   }
 
   private func written(_ file: String = "cluster.yaml") throws -> ClusterSpec {
-    try #require(SpecReader.read(text: try kubewright.folder.text(of: file), file: file).spec)
+    try #require(SpecReader.read(text: try kubewright.directory.text(of: file), file: file).spec)
   }
 
-  private func expectRefusal(_ outcome: Program.Outcome, _ message: String, code: Int32 = 1) {
+  private func expectRefusal(_ outcome: CLIRunner.Outcome, _ message: String, code: Int32 = 1) {
     #expect(outcome.code == code)
     #expect(outcome.errors.contains(message), "\(outcome.errors)")
-    #expect((try? kubewright.folder.text(of: "cluster.yaml")) == nil)
+    #expect((try? kubewright.directory.text(of: "cluster.yaml")) == nil)
   }
 
   @Test func itDescribesThreeHostsWithOneName() async throws {
     var hosts: [Host] = []
-    for number in 1...3 { hosts.append(try await Host(number, in: kubewright.folder)) }
+    for number in 1...3 { hosts.append(try await Host(number, in: kubewright.directory)) }
     try configure(hosts, known: try hosts.map { try $0.known() }.joined())
     // Ubuntu's ssh hashes the names.
-    try await Command.run("ssh-keygen", "-H", "-f", "\(kubewright.folder.path)/known hosts")
+    try await Command.run("ssh-keygen", "-H", "-f", "\(kubewright.directory.path)/known hosts")
     // The shell makes this for `> cluster.yaml`.
-    try kubewright.folder.write("", to: "cluster.yaml")
+    try kubewright.directory.write("", to: "cluster.yaml")
     let outcome = try await kubewright(
       "init",
       "--ssh-config",
@@ -112,10 +112,10 @@ import Values
   }
 
   @Test func itKeepsThePortTheKeyFileAndTheJumpHost() async throws {
-    let host = try await Host(1, in: kubewright.folder)
-    let jump = try await Host(2, in: kubewright.folder)
+    let host = try await Host(1, in: kubewright.directory)
+    let jump = try await Host(2, in: kubewright.directory)
     try configure([jump], known: try jump.known() + host.known())
-    try kubewright.folder.write(try host.files.text(of: "login"), to: "key")
+    try kubewright.directory.write(try host.files.text(of: "login"), to: "key")
     let outcome = try await kubewright(
       "init",
       "--ssh-config",
@@ -152,32 +152,41 @@ import Values
       spec.hosts[0].source(of: ["ssh", "identityFile"]) == "spec.hostDefaults.ssh.identityFile"
     )
     #expect(spec.pki.hostHours == 43_800)
-    #expect(try kubewright.folder.text(of: "other.yaml").contains("are five years"))
-    #expect(try kubewright.folder.text(of: ".gitignore").hasSuffix("\n/key\n"))
+    #expect(try kubewright.directory.text(of: "other.yaml").contains("are five years"))
+    #expect(try kubewright.directory.text(of: ".gitignore").hasSuffix("\n/key\n"))
   }
 
   @Test func aHostWithACertificateStaysWithKnownHosts() async throws {
-    let folder = kubewright.folder.path
+    let directory = kubewright.directory.path
     for key in ["ca", "signed"] {
-      try await Command.run("ssh-keygen", "-q", "-t", "ecdsa", "-N", "", "-f", "\(folder)/\(key)")
+      try await Command.run(
+        "ssh-keygen",
+        "-q",
+        "-t",
+        "ecdsa",
+        "-N",
+        "",
+        "-f",
+        "\(directory)/\(key)"
+      )
     }
     try await Command.run(
       "ssh-keygen",
       "-s",
-      "\(folder)/ca",
+      "\(directory)/ca",
       "-I",
       "a",
       "-h",
       "-n",
       "127.0.0.1",
-      "\(folder)/signed.pub"
+      "\(directory)/signed.pub"
     )
     let host = try await Host(
       1,
-      in: kubewright.folder,
-      "HostKey \(folder)/signed\nHostCertificate \(folder)/signed-cert.pub"
+      in: kubewright.directory,
+      "HostKey \(directory)/signed\nHostCertificate \(directory)/signed-cert.pub"
     )
-    try configure([host], known: "@cert-authority * \(try kubewright.folder.text(of: "ca.pub"))")
+    try configure([host], known: "@cert-authority * \(try kubewright.directory.text(of: "ca.pub"))")
     let outcome = try await kubewright("init", "--ssh-config", "config", host.alias)
     try #require(outcome.code == 0, "\(outcome.errors)")
     #expect(try written().hosts.map(\.ssh) == [SSHSpec(address: host.alias)])
@@ -187,14 +196,14 @@ import Values
   /// The configuration tells ssh to accept any key.
   @Test(arguments: [(nil, "is not known"), ("other-host", "does not match the known one")])
   func aHostKeyIsNeverTrustedBlindly(known: String?, message: String) async throws {
-    let host = try await Host(1, in: kubewright.folder)
+    let host = try await Host(1, in: kubewright.directory)
     try configure([host], known: try known.map(host.known) ?? "")
     expectRefusal(try await kubewright("init", "--ssh-config", "config", host.alias), message)
     #expect(host.server.connections == 0)
   }
 
   @Test func aMachineWithTwoNamesIsRejected() async throws {
-    let host = try await Host(1, in: kubewright.folder)
+    let host = try await Host(1, in: kubewright.directory)
     try configure([host], known: try host.known())
     expectRefusal(
       try await kubewright("init", "--ssh-config", "config", "alias-1", "root@alias-1"),
@@ -203,15 +212,15 @@ import Values
   }
 
   @Test func allHostsThatFailAreReported() async throws {
-    let good = try await Host(1, in: kubewright.folder)
+    let good = try await Host(1, in: kubewright.directory)
     let bin = "\(good.files.path)/bin"
     try await Command.run("install", "-D", "-t", bin, "/bin/sh", "/usr/bin/id")
     let withoutSudo = try await Host(
       2,
-      in: kubewright.folder,
+      in: kubewright.directory,
       shell: "setpriv --reuid 65534 env PATH=\(bin) sh"
     )
-    let refusing = try await Host(3, in: kubewright.folder, "DenyUsers root")
+    let refusing = try await Host(3, in: kubewright.directory, "DenyUsers root")
     let hosts = [good, withoutSudo, refusing]
     try configure(hosts, known: try hosts.map { try $0.known() }.joined())
     let unused = try ReservedPort()

@@ -32,13 +32,13 @@ import Verify
   }
 
   @Test func theLastLineNamesTheHostsThatWereLeftOut() {
-    #expect(LeftOut(reasons: [], absent: [], unchanged: []).summary == nil)
+    #expect(RunLeftovers(reasons: [], absent: [], unchanged: []).summary == nil)
     #expect(
-      LeftOut(reasons: [], absent: ["vm-1"], unchanged: []).summary
+      RunLeftovers(reasons: [], absent: ["vm-1"], unchanged: []).summary
         == "vm-1 did not join the cluster: fix the cause above and run `kubewright up` again, or "
         + "remove the host from the spec"
     )
-    let both = LeftOut(reasons: [], absent: ["a"], unchanged: ["b", "c"]).summary
+    let both = RunLeftovers(reasons: [], absent: ["a"], unchanged: ["b", "c"]).summary
     #expect(both?.hasPrefix("a did not join the cluster, and b, c did not get this run's") == true)
   }
 
@@ -63,20 +63,22 @@ import Verify
       ["secrets", "rotate-key"], ["tokens", "rotate-key"], ["state", "recover"],
     ]
   )
-  func commandsThatStopAtAHarmCanTolerateIt(_ words: [String]) {
+  func commandsThatStopAtARegressionCanTolerateIt(_ words: [String]) {
     #expect(throws: Never.self) {
       _ = try KubewrightCommand.parseAsRoot(words + ["--tolerate", "kube-system/agent"])
     }
   }
 
   @Test func aDiagnosisWithoutFindingsNamesANextStep() {
-    let checks = Diagnosed(error: ChecksFailed(description: "timeout"), findings: [])
+    let checks = DiagnosedError(error: ChecksFailed(description: "timeout"), findings: [])
     #expect(checks.text.contains("no further cause") && checks.text.contains("--timeout"))
     #expect(checks.cause == "the cluster did not pass its checks")
     var failure = Failure(.step, host: "a", "etcd failed", why: "a log")
-    #expect(Diagnosed(error: failure, findings: []).text.contains("support-bundle"))
-    #expect(Diagnosed(error: failure, findings: []).cause == "a: etcd failed")
+    #expect(DiagnosedError(error: failure, findings: []).text.contains("support-bundle"))
+    #expect(DiagnosedError(error: failure, findings: []).cause == "a: etcd failed")
     failure.remedy = "start etcd"
-    #expect(Diagnosed(error: failure, findings: []).text == "the diagnosis found no further cause")
+    #expect(
+      DiagnosedError(error: failure, findings: []).text == "the diagnosis found no further cause"
+    )
   }
 }

@@ -12,9 +12,9 @@ import Foundation
 
 @Suite struct RenderCommandTests {
   /// The directory has etcd 3.6 without etcdutl, which only restores need.
-  fileprivate static func checkout(adding keys: String = "") throws -> Program {
-    let kubewright = try Program()
-    let place = kubewright.folder
+  fileprivate static func checkout(adding keys: String = "") throws -> CLIRunner {
+    let kubewright = try CLIRunner()
+    let place = kubewright.directory
     try place.write(
       """
       apiVersion: kubewright/v1alpha1
@@ -32,18 +32,18 @@ import Foundation
     // The header of a binary for amd64.
     let header: [UInt8] =
       [0x7f, 0x45, 0x4c, 0x46, 2, 1] + Array(repeating: 0, count: 12) + [62, 0]
-    let programs = [
+    let components = [
       "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy",
       "etcd", "etcdctl", "bridge", "host-local", "loopback", "portmap",
     ]
-    for name in programs { try place.write(header, to: "programs/\(name)") }
+    for name in components { try place.write(header, to: "programs/\(name)") }
     try place.write(Array(try JSONEncoder().encode(HostFacts(hostname: "a"))), to: "facts.json")
     return kubewright
   }
 
   @Test func aFreshCheckoutGetsNoKeys() async throws {
     let kubewright = try Self.checkout()
-    let place = kubewright.folder
+    let place = kubewright.directory
     let outcome = try await kubewright(
       "render",
       "--facts",
@@ -64,7 +64,7 @@ import Foundation
 }
 
 @Suite(.enabled(if: RealSOPS.isPresent, "KUBEWRIGHT_PROGRAMS has no sops"))
-struct CommandSOPSRealProgramTests {
+struct CommandSOPSRealBinaryTests {
   @Test func clearTextReachesNoFile() async throws {
     let sops = try await RealSOPS()
     let kubewright = try RenderCommandTests.checkout(
@@ -75,7 +75,7 @@ struct CommandSOPSRealProgramTests {
               files: [{path: /etc/a, from: word}, {path: /etc/b, from: word, decrypt: false}]
         """
     )
-    let place = kubewright.folder
+    let place = kubewright.directory
     let encrypted = try await sops.encrypt("hunter".utf8, as: "binary")
     try place.write(encrypted, to: "word")
     var environment = sops.environment

@@ -7,8 +7,8 @@ import Testing
 
 @Suite struct SpecKeyTests {
   @Test func `explain describes a key without a spec`() async throws {
-    let kubewright: Program = try Program()
-    let outcome: Program.Outcome = try await kubewright("explain", "spec.etcd.snapshots.hours")
+    let kubewright: CLIRunner = try CLIRunner()
+    let outcome: CLIRunner.Outcome = try await kubewright("explain", "spec.etcd.snapshots.hours")
     #expect(outcome.code == 0)
     #expect(
       outcome.output == """
@@ -47,8 +47,8 @@ import Testing
 
   @Test(arguments: typos)
   func `a typo gets the nearest key`(path: String, hint: String) async throws {
-    let kubewright: Program = try Program()
-    let outcome: Program.Outcome = try await kubewright("explain", path)
+    let kubewright: CLIRunner = try CLIRunner()
+    let outcome: CLIRunner.Outcome = try await kubewright("explain", path)
     #expect(outcome.code == 64)
     #expect(outcome.errors.hasPrefix("Error: no key '\(path)'; \(hint)\n"))
   }

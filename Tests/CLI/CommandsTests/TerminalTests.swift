@@ -10,9 +10,10 @@ import Testing
 @Suite struct TerminalTests {
   /// Runs a script in an empty directory, with the program as `$0`.
   private func shell(_ script: String) async throws -> LocalCommand.Outcome {
-    let folder = try Scratch()
-    defer { withExtendedLifetime(folder) {} }
-    return try await LocalCommand(["sh", "-c", script, Program.path], folder: folder.path).outcome()
+    let directory = try Scratch()
+    defer { withExtendedLifetime(directory) {} }
+    return try await LocalCommand(["sh", "-c", script, CLIRunner.path], directory: directory.path)
+      .outcome()
   }
 
   #if os(Linux)
@@ -62,7 +63,7 @@ import Testing
   func theStatusIsOneLineThatFits(columns: Int, text: String) {
     let line = StatusLine(
       text: String(repeating: text, count: 300),
-      meter: Meter(done: 1, total: 2)
+      meter: ProgressMeter(done: 1, total: 2)
     )
     .rendered(after: "[  1.0s] ", columns: columns)
     #expect(line.unicodeScalars.reduce(0) { $0 + ($1.isASCII ? 1 : 2) } < columns)
@@ -74,12 +75,12 @@ import Testing
     (20, "> 50 %  sending p…"),
   ])
   func theBarGivesWayToTheText(columns: Int, line: String) {
-    let status = StatusLine(text: "sending binaries", meter: Meter(done: 1, total: 2))
+    let status = StatusLine(text: "sending binaries", meter: ProgressMeter(done: 1, total: 2))
     #expect(status.rendered(after: "> ", columns: columns) == line)
   }
 
   @Test func theReasonAppearsWhenAWaitGetsLong() {
-    var wait = Wait()
+    var wait = WaitStatus()
     let start = ContinuousClock.now
     let lines = [("a", 0), ("a", 19), ("a", 20), ("b", 21)].map { what, seconds in
       wait.status(what, reason: "HTTP 500", at: start + .seconds(seconds))
@@ -89,7 +90,7 @@ import Testing
 
   @Test(arguments: [(1, "50 %, 11 s left"), (3, "50 %")])
   func anEstimateEndsWhenProgressStops(seconds: Int, text: String) {
-    let line = StatusLine(text: "a", meter: Meter(done: 1, total: 2, elapsed: .seconds(10)))
+    let line = StatusLine(text: "a", meter: ProgressMeter(done: 1, total: 2, elapsed: .seconds(10)))
     #expect(line.aged(at: line.updated + .seconds(seconds)).meter?.text == text)
   }
 }

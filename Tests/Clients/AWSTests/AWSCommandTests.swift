@@ -14,11 +14,11 @@ import Foundation
 
 /// Checks the `aws` commands that we tell users to run, with the AWS CLI's own parser.
 @Suite(.needsPackages) struct AWSCommandTests {
-  private static let folder = URL(filePath: #filePath).deletingLastPathComponent()
+  private static let directory = URL(filePath: #filePath).deletingLastPathComponent()
 
   /// Returns the commands in files, each with `ok` or its fault.
   private func check(_ paths: [String]) async throws -> [(verdict: String, place: String)] {
-    let script = Self.folder.appending(path: "aws_commands.py").path
+    let script = Self.directory.appending(path: "aws_commands.py").path
     let result = try await Command.run(["python3", "-X", "utf8", script] + paths)
     try #require(result.exitCode == 0, "\(result.error)")
     return result.output.split(separator: "\n").map { line in
@@ -29,11 +29,13 @@ import Foundation
 
   @Test("the commands in messages and documentation are valid")
   func ours() async throws {
-    let root = Self.folder.appending(path: "../../..").standardized.path
+    let root = Self.directory.appending(path: "../../..").standardized.path
     var paths = ["\(root)/README.md"]
-    for folder in ["Sources", "docs"] {
-      paths += try FileManager.default.subpathsOfDirectory(atPath: "\(root)/\(folder)")
-        .filter { $0.hasSuffix(".swift") || $0.hasSuffix(".md") }.map { "\(root)/\(folder)/\($0)" }
+    for directory in ["Sources", "docs"] {
+      paths += try FileManager.default.subpathsOfDirectory(atPath: "\(root)/\(directory)")
+        .filter { $0.hasSuffix(".swift") || $0.hasSuffix(".md") }.map {
+          "\(root)/\(directory)/\($0)"
+        }
     }
     // The operation of these commands is chosen at run time.
     let role = try #require(CallerARN("arn:aws:sts::123456789012:assumed-role/node/i-0abc"))

@@ -39,10 +39,10 @@ struct FakeAWS {
 
   init(_ rules: [Rule]) async throws {
     let text = String(decoding: try JSONEncoder().encode(rules), as: UTF8.self)
-    server = try await LoopbackServer(Self.program, text)
+    server = try await LoopbackServer(Self.script, text)
   }
 
-  private static let program = #"""
+  private static let script = #"""
     import json, re, time
     from datetime import datetime, timezone
     from email.utils import formatdate

@@ -18,7 +18,7 @@ struct InstanceMetadataTests {
   ]
 
   /// The behaviour of a service.
-  enum Mood: Sendable, Equatable {
+  enum Behavior: Sendable, Equatable {
     case version2
     case version1
     /// Token requests get no answer, and others get 401 or 200.
@@ -31,7 +31,7 @@ struct InstanceMetadataTests {
     case absent
   }
 
-  static func exchange(_ mood: Mood) -> ScriptedExchange {
+  static func exchange(_ mood: Behavior) -> ScriptedExchange {
     ScriptedExchange { request, count in
       let isPut = request.method == "PUT"
       let token = request.headers.first { $0.name == "X-aws-ec2-metadata-token" }?.value
@@ -56,7 +56,7 @@ struct InstanceMetadataTests {
 
   struct Case: Sendable, CustomTestStringConvertible {
     let name: String
-    let mood: Mood
+    let mood: Behavior
     var allowsVersion1 = true
     var waited: Duration = .zero
     var kind: Failure.Kind?

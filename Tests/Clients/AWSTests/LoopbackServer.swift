@@ -32,10 +32,10 @@ final class LoopbackServer: Sendable {
     )
   }
 
-  /// Runs `program`, which passes its server to `serve`, and waits until it listens.
-  init(_ program: String, _ arguments: String...) async throws {
+  /// Runs `script`, which passes its server to `serve`, and waits until it listens.
+  init(_ script: String, _ arguments: String...) async throws {
     let scratch = try Scratch()
-    let script = try scratch.write(
+    let scriptPath = try scratch.write(
       """
       import os, sys, threading
       threading.Thread(target=lambda: (sys.stdin.read(), os._exit(0)), daemon=True).start()
@@ -45,7 +45,7 @@ final class LoopbackServer: Sendable {
               print(server.server_address[1], file=file)
           server.serve_forever()
 
-      """ + program,
+      """ + script,
       to: "server.py"
     )
     self.scratch = scratch
@@ -63,7 +63,7 @@ final class LoopbackServer: Sendable {
     let log = "\(scratch.path)/log"
     posix_spawn_file_actions_addopen(&actions, 1, log, O_WRONLY | O_CREAT | O_TRUNC, 0o600)
     posix_spawn_file_actions_adddup2(&actions, 1, 2)
-    let words = [try Command.path(of: "python3"), script] + arguments
+    let words = [try Command.path(of: "python3"), scriptPath] + arguments
     var vector = words.map { strdup($0) } + [nil]
     defer { for word in vector { free(word) } }
     var process: pid_t = 0

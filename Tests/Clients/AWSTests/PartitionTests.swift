@@ -15,7 +15,7 @@ import Foundation
 
 /// Compares regions, partitions and endpoints with the installed botocore.
 @Suite(.needsPackages) struct PartitionTests {
-  struct Answer: Codable, Hashable, Sendable {
+  struct Response: Codable, Hashable, Sendable {
     let partition: String
     let region: String
     let service: String
@@ -55,15 +55,15 @@ import Foundation
   }
 
   /// Returns botocore's endpoints for all of its regions.
-  private static func botocore() async throws -> [Answer] {
+  private static func botocore() async throws -> [Response] {
     let scratch = try Scratch()
     defer { scratch.remove() }
-    let result = try await Command.run("python3", try scratch.write(program, to: "ask.py"))
+    let result = try await Command.run("python3", try scratch.write(script, to: "ask.py"))
     try #require(result.exitCode == 0, "\(result.error)")
-    return try JSONDecoder().decode([Answer].self, from: Data(result.output.utf8))
+    return try JSONDecoder().decode([Response].self, from: Data(result.output.utf8))
   }
 
-  private static let program = """
+  private static let script = """
     import json, sys
     import botocore.session
     from botocore.endpoint_provider import EndpointProvider

@@ -168,23 +168,23 @@ import Foundation
 
 /// Botocore's signatures for all cases, computed once.
 enum Botocore {
-  struct Answer: Codable, Sendable {
+  struct Response: Codable, Sendable {
     let canonical: String
     let authorization: String
     let presigned: String
   }
 
-  static let answers = Task<[String: Answer], any Error> {
+  static let answers = Task<[String: Response], any Error> {
     let scratch = try Scratch()
     let cases = try JSONEncoder().encode(SignerTests.cases.map(\.json))
     let file = try scratch.write(Array(cases), to: "cases.json")
-    let script = try scratch.write(program, to: "sign.py")
-    let result = try await Command.run("python3", script, file)
+    let scriptPath = try scratch.write(script, to: "sign.py")
+    let result = try await Command.run("python3", scriptPath, file)
     try #require(result.exitCode == 0, "\(result.error)")
-    return try JSONDecoder().decode([String: Answer].self, from: Data(result.output.utf8))
+    return try JSONDecoder().decode([String: Response].self, from: Data(result.output.utf8))
   }
 
-  private static let program = """
+  private static let script = """
     import datetime, json, sys
     from urllib.parse import quote
     import botocore.auth as auth

@@ -18,28 +18,28 @@ import Values
   ) async throws -> String {
     let environment = CredentialChainTests.keys.merging([
       "AWS_REGION": "us-west-2", "AWS_ENDPOINT_URL": "https://\(host):\(server.port)",
-      variable: "\(server.folder)/\(file)",
+      variable: "\(server.directory)/\(file)",
     ]) { _, new in new }
     return try await AWSContext.with(environment: environment) { context in
       try await context.eks(try await context.region().value).cluster("prod").status
     }
   }
 
-  private static let program = TLSServer.program(saying: ServiceClientTests.cluster)
+  private static let script = TLSServer.script(saying: ServiceClientTests.cluster)
 
   @Test(arguments: ["AWS_CA_BUNDLE", "SSL_CERT_FILE"])
   func theEnvironmentsFileIsTrusted(_ variable: String) async throws {
-    try await TLSServer.with(program: Self.program) { server in
+    try await TLSServer.with(script: Self.script) { server in
       let status = try await Self.ask(server, trusting: "ca.crt", by: variable)
       #expect(status == "ACTIVE")
     }
   }
 
   @Test func theProfilesFileIsTrusted() async throws {
-    try await TLSServer.with(program: Self.program) { server in
+    try await TLSServer.with(script: Self.script) { server in
       let scratch = try Scratch()
       let config = try scratch.write(
-        "[default]\nca_bundle = \(server.folder)/ca.crt\n"
+        "[default]\nca_bundle = \(server.directory)/ca.crt\n"
           + "endpoint_url = https://127.0.0.1:\(server.port)\n",
         to: "config"
       )
@@ -54,7 +54,7 @@ import Values
   }
 
   @Test func anUntrustedCertificateIsDescribed() async throws {
-    try await TLSServer.with(program: Self.program) { server in
+    try await TLSServer.with(script: Self.script) { server in
       let failure = try #require(
         await #expect(throws: Failure.self) {
           try await Self.ask(server, trusting: "other-ca.crt")
@@ -65,7 +65,7 @@ import Values
         failure.why == """
           the certificate of 127.0.0.1 is not signed by a CA that this machine trusts
           it is CN=server, signed by CN=ca
-          the trusted CAs are in \(server.folder)/other-ca.crt
+          the trusted CAs are in \(server.directory)/other-ca.crt
           """
       )
       #expect(failure.remedy?.contains("a proxy or firewall") == true)
@@ -76,7 +76,7 @@ import Values
   @Test func aCertificateForAnotherNameIsAnError() async throws {
     try await TLSServer.with(
       certificates: "leaf server /CN=server subjectAltName=DNS:other.example",
-      program: Self.program
+      script: Self.script
     ) { server in
       let failure = await #expect(throws: Failure.self) {
         try await Self.ask(server, host: "localhost", trusting: "ca.crt")
@@ -93,13 +93,13 @@ import Values
     try await TLSServer.with(
       certificates:
         "printf -- '-----BEGIN CERTIFICATE-----\\nx\\n-----END CERTIFICATE-----\\n' >no.crt",
-      program: Self.program
+      script: Self.script
     ) { server in
       let failure = await #expect(throws: Failure.self) {
         try await Self.ask(server, trusting: "no.crt")
       }
       #expect(
-        failure?.why?.contains("\(server.folder)/no.crt cannot be used") == true,
+        failure?.why?.contains("\(server.directory)/no.crt cannot be used") == true,
         "\(failure as Any)"
       )
     }

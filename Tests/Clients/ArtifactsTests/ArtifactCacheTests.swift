@@ -13,30 +13,30 @@ import Foundation
 #endif
 
 @Suite(.needsLinux, .needsPackages) struct ArtifactCacheTests {
-  @Test func usesAFolderInPlace() async throws {
-    try await withScratchFolder { folder in
-      try LocalFile.makeFolder("\(folder)/amd64")
-      try LocalFile.write(binary("general"), to: "\(folder)/kubelet")
-      try LocalFile.write(binary("for amd64"), to: "\(folder)/amd64/kubelet")
-      try LocalFile.write(binary("scheduler"), to: "\(folder)/kube-scheduler")
-      try LocalFile.write(Array("an archive".utf8), to: "\(folder)/pause.tar")
-      try await withScratchFolder { cache in
+  @Test func usesADirectoryInPlace() async throws {
+    try await withScratchDirectory { directory in
+      try LocalFile.makeDirectory("\(directory)/amd64")
+      try LocalFile.write(binary("general"), to: "\(directory)/kubelet")
+      try LocalFile.write(binary("for amd64"), to: "\(directory)/amd64/kubelet")
+      try LocalFile.write(binary("scheduler"), to: "\(directory)/kube-scheduler")
+      try LocalFile.write(Array("an archive".utf8), to: "\(directory)/pause.tar")
+      try await withScratchDirectory { cache in
         let store = ArtifactStore(cache: cache)
         let found = try await store.ensure(
           request(.kubelet, .scheduler, .pause, .busybox),
-          sources: [.folder(folder)],
+          sources: [.directory(directory)],
           progress: EventLog().sink
         )
-        #expect(found[.kubelet]?.path == "\(folder)/amd64/kubelet")
-        #expect(found[.kubelet]?.source == "folder \(folder)")
-        #expect(found[.scheduler]?.path == "\(folder)/kube-scheduler")
+        #expect(found[.kubelet]?.path == "\(directory)/amd64/kubelet")
+        #expect(found[.kubelet]?.source == "folder \(directory)")
+        #expect(found[.scheduler]?.path == "\(directory)/kube-scheduler")
         #expect(found[.pause]?.digest == Digest(of: "an archive"))
         #expect(found[.busybox] == nil)
 
-        try LocalFile.write(binary("a newer one"), to: "\(folder)/amd64/kubelet")
+        try LocalFile.write(binary("a newer one"), to: "\(directory)/amd64/kubelet")
         let again = try await store.ensure(
           request(.kubelet),
-          sources: [.folder(folder)],
+          sources: [.directory(directory)],
           progress: EventLog().sink
         )
         #expect(again[.kubelet]?.digest == Digest(of: binary("a newer one")))
@@ -45,12 +45,12 @@ import Foundation
   }
 
   @Test func ignoresBinariesOfAnotherArchitecture() async throws {
-    try await withScratchFolder { folder in
-      try LocalFile.write(binary("kubelet"), to: "\(folder)/kubelet")
+    try await withScratchDirectory { directory in
+      try LocalFile.write(binary("kubelet"), to: "\(directory)/kubelet")
       let failure = await #expect(throws: Failure.self) {
-        try await ArtifactStore(cache: "\(folder)/cache").ensure(
+        try await ArtifactStore(cache: "\(directory)/cache").ensure(
           request(.kubelet, architecture: .arm64),
-          sources: [.folder(folder)],
+          sources: [.directory(directory)],
           progress: EventLog().sink
         )
       }
@@ -66,14 +66,14 @@ import Foundation
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet of the mirror"), as: "kubelet")
       try upstream.put(binary("kubectl of the mirror"), as: "kubectl")
-      try await withScratchFolder { folder in
-        try LocalFile.write(binary("kubelet of the directory"), to: "\(folder)/kubelet")
-        let found = try await ArtifactStore(cache: "\(folder)/cache").ensure(
+      try await withScratchDirectory { directory in
+        try LocalFile.write(binary("kubelet of the directory"), to: "\(directory)/kubelet")
+        let found = try await ArtifactStore(cache: "\(directory)/cache").ensure(
           request(.kubelet, .kubectl),
-          sources: [.folder(folder), .mirror(upstream.base)],
+          sources: [.directory(directory), .mirror(upstream.base)],
           progress: EventLog().sink
         )
-        #expect(found[.kubelet]?.source == "folder \(folder)")
+        #expect(found[.kubelet]?.source == "folder \(directory)")
         #expect(found[.kubectl]?.source == "mirror \(upstream.base)")
       }
     }
@@ -91,7 +91,7 @@ import Foundation
     try await FakeUpstream.with { upstream in
       let kubelet = binary("kubelet")
       try upstream.put(kubelet, as: "kubelet")
-      try await withScratchFolder { cache in
+      try await withScratchDirectory { cache in
         let store = ArtifactStore(cache: cache)
         let sources = [ArtifactSource.mirror(upstream.base)]
         let first = try await store.ensure(
@@ -136,10 +136,10 @@ import Foundation
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), as: "kubelet")
       try upstream.put(binary("kubectl"), as: "kubectl")
-      try await withScratchFolder { folder in
-        try LocalFile.write(binary("scheduler"), to: "\(folder)/kube-scheduler")
-        let store = ArtifactStore(cache: "\(folder)/cache")
-        let sources: [ArtifactSource] = [.folder(folder), .mirror(upstream.base)]
+      try await withScratchDirectory { directory in
+        try LocalFile.write(binary("scheduler"), to: "\(directory)/kube-scheduler")
+        let store = ArtifactStore(cache: "\(directory)/cache")
+        let sources: [ArtifactSource] = [.directory(directory), .mirror(upstream.base)]
         let log = EventLog()
         let all = try await store.ensure(
           request(.kubelet, .kubectl, .scheduler),
@@ -147,11 +147,11 @@ import Foundation
           progress: log.sink
         )
         let lastYear = Date(timeIntervalSinceNow: -365 * 86_400)
-        let programs = "\(folder)/cache/programs"
-        for name in try FileManager.default.subpathsOfDirectory(atPath: programs) {
+        let binaries = "\(directory)/cache/programs"
+        for name in try FileManager.default.subpathsOfDirectory(atPath: binaries) {
           try FileManager.default.setAttributes(
             [.modificationDate: lastYear],
-            ofItemAtPath: "\(programs)/\(name)"
+            ofItemAtPath: "\(binaries)/\(name)"
           )
         }
         _ = try await store.ensure(request(.kubelet), sources: sources, progress: log.sink)
@@ -161,7 +161,7 @@ import Foundation
         try await store.remove(unused, unusedSince: yesterday, progress: log.sink)
         #expect(Set(store.list().map(\.name)) == [.kubelet, .scheduler])
         #expect(!LocalFile.exists(unused[0].path) && !LocalFile.exists("\(unused[0].path).json"))
-        #expect(LocalFile.exists("\(folder)/kube-scheduler"))
+        #expect(LocalFile.exists("\(directory)/kube-scheduler"))
       }
     }
   }
@@ -170,7 +170,7 @@ import Foundation
   @Test func aCacheMayMove() async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), as: "kubelet")
-      try await withScratchFolder { folder in
+      try await withScratchDirectory { directory in
         func kubelet(in cache: String) async throws -> StoredArtifact? {
           try await ArtifactStore(cache: cache).ensure(
             request(.kubelet),
@@ -178,12 +178,12 @@ import Foundation
             progress: EventLog().sink
           )[.kubelet]
         }
-        var expected = try #require(try await kubelet(in: "\(folder)/old"))
+        var expected = try #require(try await kubelet(in: "\(directory)/old"))
         let asked = upstream.requests.count
-        try FileManager.default.moveItem(atPath: "\(folder)/old", toPath: "\(folder)/new")
+        try FileManager.default.moveItem(atPath: "\(directory)/old", toPath: "\(directory)/new")
         expected.path = expected.path.replacing("/old/", with: "/new/")
-        #expect(ArtifactStore(cache: "\(folder)/new").list() == [expected])
-        #expect(try await kubelet(in: "\(folder)/new") == expected)
+        #expect(ArtifactStore(cache: "\(directory)/new").list() == [expected])
+        #expect(try await kubelet(in: "\(directory)/new") == expected)
         #expect(upstream.requests.count == asked)
       }
     }

@@ -49,7 +49,7 @@ import Values
           .criDockerd,
           version: KubernetesVersion(1, 36, 3)
         ),
-        sources: [.published, .mirror("\(site.base)/empty"), .folder("\(site.root)/own")]
+        sources: [.published, .mirror("\(site.base)/empty"), .directory("\(site.root)/own")]
       )
       #expect(
         results.map { "\($0.name) \($0.state)" } == [

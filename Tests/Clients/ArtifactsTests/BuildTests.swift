@@ -21,19 +21,22 @@ import Values
     ("CHANGELOG/CHANGELOG-1.20.md", "<!-- toc -->\n- [v1.20.1]\n# v1.20.2\n# v1.20.1\n"),
   ])
   func readsTheVersionOfASourceTree(file: String, text: String) async throws {
-    try await withScratchFolder { folder in
-      let tree = try makeTree(in: folder, [file: text, "CHANGELOG/CHANGELOG-1.9.md": "# v1.9.9\n"])
+    try await withScratchDirectory { directory in
+      let tree = try makeTree(
+        in: directory,
+        [file: text, "CHANGELOG/CHANGELOG-1.9.md": "# v1.9.9\n"]
+      )
       #expect(await tree.version() == KubernetesVersion(1, 20, 2))
     }
   }
 
   @Test func rejectsASourceTreeOfAnotherVersion() async throws {
-    try await withScratchFolder { folder in
-      let tree = try makeTree(in: folder, ["CHANGELOG/CHANGELOG-1.20.md": "# v1.20.2\n"])
+    try await withScratchDirectory { directory in
+      let tree = try makeTree(in: directory, ["CHANGELOG/CHANGELOG-1.20.md": "# v1.20.2\n"])
       let failure = await #expect(throws: Failure.self) {
-        try await ArtifactStore(cache: "\(folder)/cache").build(
+        try await ArtifactStore(cache: "\(directory)/cache").build(
           request(.kubelet, version: KubernetesVersion(1, 20, 3)),
-          tree: tree.folder,
+          tree: tree.directory,
           installPrerequisites: false,
           progress: EventLog().sink
         )
@@ -52,12 +55,12 @@ import Values
     version: KubernetesVersion,
     what: String
   ) async throws {
-    try await withScratchFolder { folder in
-      let tree = try makeTree(in: folder, [:])
+    try await withScratchDirectory { directory in
+      let tree = try makeTree(in: directory, [:])
       let failure = await #expect(throws: Failure.self) {
-        try await ArtifactStore(cache: "\(folder)/cache").build(
+        try await ArtifactStore(cache: "\(directory)/cache").build(
           request(.kubelet, .hyperkube, version: version),
-          tree: tree.folder,
+          tree: tree.directory,
           installPrerequisites: false,
           progress: EventLog().sink
         )
@@ -95,9 +98,9 @@ import Values
     architecture: Architecture,
     withC: Bool
   ) async throws {
-    try await withScratchFolder { folder in
-      let tree = try makeTree(in: folder, Self.hyperkube(withC: withC))
-      let store = ArtifactStore(cache: "\(folder)/cache")
+    try await withScratchDirectory { directory in
+      let tree = try makeTree(in: directory, Self.hyperkube(withC: withC))
+      let store = ArtifactStore(cache: "\(directory)/cache")
       let wanted = request(
         .hyperkube,
         version: KubernetesVersion(1, 16, 15),
@@ -105,7 +108,7 @@ import Values
       )
       let built = try await store.build(
         wanted,
-        tree: tree.folder,
+        tree: tree.directory,
         installPrerequisites: false,
         progress: EventLog().sink
       )
@@ -136,14 +139,14 @@ import Values
     (["go.mod": "go 1.23.0\n", "go.work": "go 1.23.0\n"], .workspace),
   ])
   func choosesTheModuleModeOfATree(files: [String: String], mode: SourceTree.Mode) async throws {
-    try await withScratchFolder { folder in
-      let tree = try makeTree(in: folder, files)
+    try await withScratchDirectory { directory in
+      let tree = try makeTree(in: directory, files)
       #expect(tree.mode == mode)
-      #expect(LocalFile.exists("\(tree.folderInGoPath)/cmd/kube-apiserver"))
+      #expect(LocalFile.exists("\(tree.directoryInGoPath)/cmd/kube-apiserver"))
     }
   }
 
-  @Test func rejectsAFolderWithoutKubernetes() {
+  @Test func rejectsADirectoryWithoutKubernetes() {
     #expect(throws: Failure.self) { try SourceTree(at: "/etc", work: "/nonexistent") }
   }
 
@@ -168,9 +171,9 @@ import Values
   ) async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), as: "kubelet", version: published)
-      try await withScratchFolder { cache in
+      try await withScratchDirectory { cache in
         // With an unpacked source tree, the version is known without access to Debian's archive.
-        try LocalFile.makeFolder("\(cache)/source/kubernetes-v1.20.2")
+        try LocalFile.makeDirectory("\(cache)/source/kubernetes-v1.20.2")
         let found = try await ArtifactStore(cache: cache).newestAvailable(
           candidates: [KubernetesVersion(1, 35, 0), KubernetesVersion(1, 36, 2)],
           sources: [.mirror(upstream.base), .build],
@@ -182,8 +185,8 @@ import Values
   }
 
   @Test func buildsIfTheSiteCannotBeReached() async throws {
-    try await withScratchFolder { cache in
-      try LocalFile.makeFolder("\(cache)/source/kubernetes-v1.20.2")
+    try await withScratchDirectory { cache in
+      try LocalFile.makeDirectory("\(cache)/source/kubernetes-v1.20.2")
       let store = ArtifactStore(cache: cache)
       let unreachable = ArtifactSource.mirror("http://127.0.0.1:1")
       let candidates = [KubernetesVersion(1, 36, 2)]
@@ -208,14 +211,14 @@ import Values
     }
   }
 
-  private func makeTree(in folder: String, _ files: [String: String]) throws -> SourceTree {
-    let root = "\(folder)/tree"
-    try LocalFile.makeFolder("\(root)/cmd/kube-apiserver")
-    try LocalFile.makeFolder("\(root)/vendor")
+  private func makeTree(in directory: String, _ files: [String: String]) throws -> SourceTree {
+    let root = "\(directory)/tree"
+    try LocalFile.makeDirectory("\(root)/cmd/kube-apiserver")
+    try LocalFile.makeDirectory("\(root)/vendor")
     for (path, text) in files {
-      try LocalFile.makeFolder("\(root)/\(path)".parentFolder)
+      try LocalFile.makeDirectory("\(root)/\(path)".parentDirectory)
       try LocalFile.write(Array(text.utf8), to: "\(root)/\(path)")
     }
-    return try SourceTree(at: root, work: "\(folder)/work")
+    return try SourceTree(at: root, work: "\(directory)/work")
   }
 }

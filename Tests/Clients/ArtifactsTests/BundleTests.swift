@@ -17,19 +17,19 @@ import Foundation
   private static let release = KubernetesVersion(1, 20, 2)
 
   /// Writes a bundle with a binary and an image, and returns its path.
-  private static func bundle(in folder: String) async throws -> String {
-    try LocalFile.write(Array("a kubelet".utf8), to: "\(folder)/kubelet")
+  private static func bundle(in directory: String) async throws -> String {
+    try LocalFile.write(Array("a kubelet".utf8), to: "\(directory)/kubelet")
     let artifact = StoredArtifact(
       name: .kubelet,
       version: release.description,
       architecture: .amd64,
       digest: Digest(of: "a kubelet"),
       size: 9,
-      path: "\(folder)/kubelet",
+      path: "\(directory)/kubelet",
       source: "build"
     )
-    let path = "\(folder)/bundle.tar"
-    let store = ArtifactStore(cache: "\(folder)/cache")
+    let path = "\(directory)/bundle.tar"
+    let store = ArtifactStore(cache: "\(directory)/cache")
     try await store.bundle([.amd64: ([artifact], [])], release: release, to: path)
     return path
   }
@@ -38,9 +38,9 @@ import Foundation
     let scratch = try Scratch()
     let path = try await Self.bundle(in: scratch.path)
     let other = ArtifactStore(cache: "\(scratch.path)/other")
-    let folders = try await other.opened([.bundle(path)], for: Self.release)
-    guard case .folder(let folder) = folders.first else { throw Unexpected() }
-    #expect(try LocalFile.read("\(folder)/amd64/kubelet") == Array("a kubelet".utf8))
+    let directories = try await other.opened([.bundle(path)], for: Self.release)
+    guard case .directory(let directory) = directories.first else { throw Unexpected() }
+    #expect(try LocalFile.read("\(directory)/amd64/kubelet") == Array("a kubelet".utf8))
     let newest = try await other.newestPatch(
       of: Self.release.minor,
       sources: [.bundle(path)],

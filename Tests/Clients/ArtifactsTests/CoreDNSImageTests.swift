@@ -29,9 +29,9 @@ import Values
     (Architecture.arm64, "arm64", "arm64 65532:65532 1024"),
     (Architecture.x86, "amd64", "386 None None"),
   ])
-  func hasThePublishedProgram(host: Architecture, program: String, expected: String) async throws {
+  func hasThePublishedBinary(host: Architecture, binary: String, expected: String) async throws {
     try await FakeUpstream.with { site in
-      let file = Self.published(program)
+      let file = Self.published(binary)
       try await site.put(archive: file, members: ["coredns"])
       let image = CoreDNSImage(for: host, in: "\(site.root)/lab")
       for _ in 1...2 {

@@ -14,15 +14,15 @@ import Values
     host: String = "127.0.0.1",
     _ environment: [String: String]
   ) async throws -> (Download.Outcome, String) {
-    try await Download(folder: server.folder, environment: environment)
+    try await Download(directory: server.directory, environment: environment)
       .text("https://\(host):\(server.port)/kubelet.sha256")
   }
 
   @Test func trustsTheAuthoritiesOfTheEnvironment() async throws {
-    try await TLSServer.with(program: TLSServer.program(saying: "hello")) { server in
+    try await TLSServer.with(script: TLSServer.script(saying: "hello")) { server in
       let (outcome, text) = try await Self.fetch(
         server,
-        ["SSL_CERT_FILE": "\(server.folder)/ca.crt"]
+        ["SSL_CERT_FILE": "\(server.directory)/ca.crt"]
       )
       #expect(outcome == .done && text == "hello")
     }
@@ -46,9 +46,9 @@ import Values
     _ more: [String: String],
     _ text: String
   ) async throws {
-    try await TLSServer.with(program: TLSServer.program(saying: "hello")) { server in
+    try await TLSServer.with(script: TLSServer.script(saying: "hello")) { server in
       var environment = more
-      environment["SSL_CERT_FILE"] = "\(server.folder)/\(file)"
+      environment["SSL_CERT_FILE"] = "\(server.directory)/\(file)"
       let (outcome, _) = try await Self.fetch(server, host: host, environment)
       guard case .unreachable(let why) = outcome else {
         Issue.record("\(outcome)")

@@ -25,9 +25,9 @@ import Values
   /// A file that is cut off has no section headers, which are at its end.
   @Test(arguments: [(0, false), (19, false), (64, false), (4096, true)])
   func aTruncatedFileNamesNoRelease(size: Int, hasLoader: Bool) async throws {
-    try await withScratchFolder { folder in
-      try LocalFile.write(Array(try LocalFile.read("/bin/sh").prefix(size)), to: "\(folder)/sh")
-      let linkage = ELFLinkage(ofFile: "\(folder)/sh")
+    try await withScratchDirectory { directory in
+      try LocalFile.write(Array(try LocalFile.read("/bin/sh").prefix(size)), to: "\(directory)/sh")
+      let linkage = ELFLinkage(ofFile: "\(directory)/sh")
       #expect((linkage != nil) == hasLoader && linkage?.glibc == nil)
     }
   }

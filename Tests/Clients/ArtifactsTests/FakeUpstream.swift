@@ -77,7 +77,7 @@ struct FakeUpstream: Sendable {
   static func with<Result: Sendable>(
     _ body: @escaping @Sendable (FakeUpstream) async throws -> Result
   ) async throws -> Result {
-    try await withScratchFolder { root in
+    try await withScratchDirectory { root in
       let (ports, announce) = AsyncStream.makeStream(of: String.self)
       return try await withThrowingTaskGroup(of: Result?.self) { group in
         group.addTask {
@@ -109,7 +109,7 @@ struct FakeUpstream: Sendable {
   }
 
   func put(_ bytes: [UInt8], at path: String) throws {
-    try LocalFile.makeFolder("\(root)/\(path)".parentFolder)
+    try LocalFile.makeDirectory("\(root)/\(path)".parentDirectory)
     try LocalFile.write(bytes, to: "\(root)/\(path)")
   }
 
@@ -127,17 +127,22 @@ struct FakeUpstream: Sendable {
 
   /// Adds an archive with binaries at the paths `members`, and its checksum in the file `sums`.
   func put(archive path: String, members: [String], sums: String? = nil) async throws {
-    let bytes = try await withScratchFolder { folder in
+    let bytes = try await withScratchDirectory { directory in
       for member in members {
-        try LocalFile.makeFolder("\(folder)/\(member)".parentFolder)
-        try LocalFile.write(binary(member), to: "\(folder)/\(member)")
+        try LocalFile.makeDirectory("\(directory)/\(member)".parentDirectory)
+        try LocalFile.write(binary(member), to: "\(directory)/\(member)")
       }
-      _ = try await Tool.output("tar", ["-czf", "a"] + members, folder: folder, purpose: "packing")
-      return try LocalFile.read("\(folder)/a")
+      _ = try await Tool.output(
+        "tar",
+        ["-czf", "a"] + members,
+        directory: directory,
+        purpose: "packing"
+      )
+      return try LocalFile.read("\(directory)/a")
     }
     try put(bytes, at: path)
-    let line = "\(Digest(of: bytes))  \(path.dropFirst(path.parentFolder.count + 1))\n"
-    try put(Array(line.utf8), at: sums.map { "\(path.parentFolder)/\($0)" } ?? "\(path).sha256")
+    let line = "\(Digest(of: bytes))  \(path.dropFirst(path.parentDirectory.count + 1))\n"
+    try put(Array(line.utf8), at: sums.map { "\(path.parentDirectory)/\($0)" } ?? "\(path).sha256")
   }
 
   /// Returns a store whose source `published` is this site, and that does not pause.
@@ -157,10 +162,10 @@ extension ArtifactStore {
 }
 
 /// Runs `body` with a new directory, which is removed afterwards.
-func withScratchFolder<Result>(_ body: (String) async throws -> Result) async throws -> Result {
-  let folder = try Scratch()
-  defer { folder.remove() }
-  return try await body(folder.path)
+func withScratchDirectory<Result>(_ body: (String) async throws -> Result) async throws -> Result {
+  let directory = try Scratch()
+  defer { directory.remove() }
+  return try await body(directory.path)
 }
 
 /// The start of a Linux binary for `architecture`, then `content`.

@@ -19,7 +19,8 @@ import Values
       let pins = Pins(versions: ["helm": "4.2.0"], digests: ["helm/darwin-arm64": "source"])
       let name = "helm-v4.2.0-darwin-arm64.tar.gz"
       try site.put(Array("program".utf8), at: "darwin-arm64/helm")
-      _ = try await LocalCommand(["tar", "-czf", name, "darwin-arm64"], folder: site.root).outcome()
+      _ = try await LocalCommand(["tar", "-czf", name, "darwin-arm64"], directory: site.root)
+        .outcome()
       let digest = isIntact ? try LocalFile.digest(of: "\(site.root)/\(name)") : Digest(of: "other")
       try site.put(Array("\(digest)\n".utf8), at: "\(name).sha256")
       let store = ArtifactStore(cache: "\(site.root)/cache")
@@ -46,23 +47,23 @@ import Values
   }
 
   @Test(arguments: [
-    ("v4.0.0-0123456789ab", true), ("v4.0.0", false), (HelmProgram.version(Pins()), false),
-    (HelmProgram.version(Pins()) + "-0123456789ab", false),
+    ("v4.0.0-0123456789ab", true), ("v4.0.0", false), (HelmBinary.version(Pins()), false),
+    (HelmBinary.version(Pins()) + "-0123456789ab", false),
   ])
-  func aFormerHelmCountsOnlyIfItHasMatchedItsPin(_ name: String, _ isUsed: Bool) async throws {
+  func aPreviousHelmCountsOnlyIfItHasMatchedItsPin(_ name: String, _ isUsed: Bool) async throws {
     try await FakeUpstream.with { site in
       let source = ArtifactSource.mirror(site.base)
-      let folder = "cache/helm/\(name)/\(source.folderName)"
-      try site.put(Array("program".utf8), at: "\(folder)/darwin-arm64/helm")
+      let directory = "cache/helm/\(name)/\(source.directoryName)"
+      try site.put(Array("program".utf8), at: "\(directory)/darwin-arm64/helm")
       let store = ArtifactStore(cache: "\(site.root)/cache")
       func find(in source: ArtifactSource) async throws -> String {
         try await store.helm(for: Self.mac, release: release, pins: Pins(), sources: [source]) {
           _ in
         }
       }
-      let path = "\(site.root)/\(folder)/darwin-arm64/helm"
+      let path = "\(site.root)/\(directory)/darwin-arm64/helm"
       #expect((try? await find(in: source)) == (isUsed ? path : nil))
-      #expect(try await find(in: .folder("\(site.root)/\(folder)")) == path)
+      #expect(try await find(in: .directory("\(site.root)/\(directory)")) == path)
     }
   }
 

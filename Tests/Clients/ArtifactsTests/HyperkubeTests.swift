@@ -29,13 +29,17 @@ import Values
 
   @Test(arguments: ["hyperkube", "amd64/hyperkube"])
   func aDirectoryProvidesTheComponentsThatItHasNoBinaryFor(name: String) async throws {
-    try await withScratchFolder { folder in
-      try LocalFile.makeFolder("\(folder)/amd64")
-      try LocalFile.write(Self.hyperkube, to: "\(folder)/\(name)")
-      try LocalFile.write(binary("kubelet\0v1.15.0\0"), to: "\(folder)/kubelet")
-      let stored = try await Self.ensure(Self.components, [.folder(folder)], cache: "\(folder)/c")
+    try await withScratchDirectory { directory in
+      try LocalFile.makeDirectory("\(directory)/amd64")
+      try LocalFile.write(Self.hyperkube, to: "\(directory)/\(name)")
+      try LocalFile.write(binary("kubelet\0v1.15.0\0"), to: "\(directory)/kubelet")
+      let stored = try await Self.ensure(
+        Self.components,
+        [.directory(directory)],
+        cache: "\(directory)/c"
+      )
       let files = Self.components.needed.map { $0 == .kubelet ? "kubelet" : name }
-      #expect(Self.components.needed.map { stored[$0]?.path } == files.map { "\(folder)/\($0)" })
+      #expect(Self.components.needed.map { stored[$0]?.path } == files.map { "\(directory)/\($0)" })
     }
   }
 
@@ -45,12 +49,12 @@ import Values
     ("v1.17.0", binary("\0v1.17.0\0"), "has no kube-apiserver"),
   ])
   func anUnsuitableFileIsReportedOnce(version: String, file: [UInt8], reason: String) async throws {
-    try await withScratchFolder { folder in
-      try LocalFile.write(file, to: "\(folder)/hyperkube")
+    try await withScratchDirectory { directory in
+      try LocalFile.write(file, to: "\(directory)/hyperkube")
       var request = Self.components
       request.version = try #require(KubernetesVersion(version))
       let failure = await #expect(throws: Failure.self) {
-        try await Self.ensure(request, [.folder(folder)], cache: "\(folder)/cache")
+        try await Self.ensure(request, [.directory(directory)], cache: "\(directory)/cache")
       }
       let lines = failure?.why?.split(separator: "\n") ?? []
       #expect(lines.count == 1 && lines.first?.contains(reason) == true)
@@ -61,7 +65,7 @@ import Values
     try await FakeUpstream.with { upstream in
       let wanted = request(.kubelet, version: Self.release)
       try upstream.put(Self.hyperkube, at: "own/hyperkube")
-      let sources: [ArtifactSource] = [.mirror(upstream.base), .folder("\(upstream.root)/own")]
+      let sources: [ArtifactSource] = [.mirror(upstream.base), .directory("\(upstream.root)/own")]
       let stored = try await upstream.store().ensure(wanted, sources: sources) { _ in }
       #expect(stored[.kubelet]?.name == .hyperkube)
       #expect(upstream.requests.contains { $0.contains("/v1.15.0/bin/linux/amd64/kubelet") })
@@ -69,11 +73,11 @@ import Values
   }
 
   @Test func aBuiltHyperkubeIsUsedAndBundledOnce() async throws {
-    try await withScratchFolder { folder in
-      let store = ArtifactStore(cache: "\(folder)/cache")
-      try LocalFile.write(Self.hyperkube, to: "\(folder)/built")
+    try await withScratchDirectory { directory in
+      let store = ArtifactStore(cache: "\(directory)/cache")
+      try LocalFile.write(Self.hyperkube, to: "\(directory)/built")
       let built = try store.artifactCache.put(
-        "\(folder)/built",
+        "\(directory)/built",
         as: .hyperkube,
         Self.components,
         from: .build,
@@ -82,15 +86,19 @@ import Values
       let stored = try await Self.ensure(Self.components, [.build], cache: store.cache)
       #expect(Array(stored.values) == Array(repeating: built, count: 5))
 
-      let bundle = "\(folder)/bundle.tar"
+      let bundle = "\(directory)/bundle.tar"
       try await store.bundle(
         [.amd64: (Array(stored.values), [])],
         release: Self.release,
         to: bundle
       )
-      let unpacked = try await Self.ensure(Self.components, [.bundle(bundle)], cache: "\(folder)/b")
+      let unpacked = try await Self.ensure(
+        Self.components,
+        [.bundle(bundle)],
+        cache: "\(directory)/b"
+      )
       let kubelet = try #require(unpacked[.kubelet])
-      #expect(LocalFile.names(in: kubelet.path.parentFolder) == ["hyperkube"])
+      #expect(LocalFile.names(in: kubelet.path.parentDirectory) == ["hyperkube"])
       #expect(unpacked.values.map(\.digest) == Array(repeating: built.digest, count: 5))
     }
   }

@@ -8,9 +8,9 @@ import Values
 
 @Suite(.needsLinux, .needsPackages) struct ImageArchiveTests {
   @Test func archivesAreReproducible() throws {
-    let first = try BusyboxImage.archive(program: binary("busybox"), architecture: .amd64)
-    #expect(first == (try BusyboxImage.archive(program: binary("busybox"), architecture: .amd64)))
-    #expect(first != (try BusyboxImage.archive(program: binary("busybox"), architecture: .arm)))
+    let first = try BusyboxImage.archive(binary: binary("busybox"), architecture: .amd64)
+    #expect(first == (try BusyboxImage.archive(binary: binary("busybox"), architecture: .amd64)))
+    #expect(first != (try BusyboxImage.archive(binary: binary("busybox"), architecture: .arm)))
   }
 
   /// Reads an archive as a runtime does, checks each digest and prints the content.
@@ -34,7 +34,7 @@ import Values
 
   @Test func busyboxImageHasAShell() async throws {
     let busybox = binary(String(repeating: "b", count: 1000))
-    let archive = try BusyboxImage.archive(program: busybox, architecture: .x86)
+    let archive = try BusyboxImage.archive(binary: busybox, architecture: .x86)
     let found = try await read(archive)
     #expect(found.first == "['kubewright.local/busybox:1'] linux 386 ['sh'] None")
     #expect(found.contains("0o755 0 1064 bin/busybox "))
@@ -44,7 +44,7 @@ import Values
 
   @Test func pauseImageHasOneBinary() async throws {
     let archive = try PauseImage.archive(
-      program: binary("pause"),
+      binary: binary("pause"),
       reference: "k8s.gcr.io/pause:3.2",
       architecture: .amd64
     )
@@ -58,15 +58,15 @@ import Values
   @Test func tarReadsOurArchives() async throws {
     let archive = Tar.archive([
       Tar.Entry(path: "b/file", mode: 0o640, content: .file(Array("1234".utf8))),
-      Tar.Entry(path: "b", mode: 0o755, content: .folder),
+      Tar.Entry(path: "b", mode: 0o755, content: .directory),
       Tar.Entry(path: "a", mode: 0o777, content: .link("b/file")),
     ])
     #expect(archive.count % 512 == 0)
-    try await withScratchFolder { folder in
-      try LocalFile.write(archive, to: "\(folder)/a.tar")
+    try await withScratchDirectory { directory in
+      try LocalFile.write(archive, to: "\(directory)/a.tar")
       let listing = try await Tool.output(
         "tar",
-        ["--utc", "--numeric-owner", "-tvf", "\(folder)/a.tar"],
+        ["--utc", "--numeric-owner", "-tvf", "\(directory)/a.tar"],
         purpose: "listing"
       )
       #expect(
@@ -80,11 +80,11 @@ import Values
   }
 
   private func read(_ archive: [UInt8]) async throws -> [String] {
-    try await withScratchFolder { folder in
-      try LocalFile.write(archive, to: "\(folder)/image.tar")
+    try await withScratchDirectory { directory in
+      try LocalFile.write(archive, to: "\(directory)/image.tar")
       let text = try await Tool.output(
         "python3",
-        ["-c", Self.reader, "\(folder)/image.tar"],
+        ["-c", Self.reader, "\(directory)/image.tar"],
         purpose: "reading the image"
       )
       return text.split(separator: "\n").map(String.init)

@@ -14,7 +14,7 @@ import Values
       try upstream.put(kubelet, as: "kubelet")
       try upstream.put(binary("kubectl"), as: "kubectl")
       try await putArchives(upstream)
-      try await withScratchFolder { cache in
+      try await withScratchDirectory { cache in
         let store = ArtifactStore(hurried: cache)
         let wanted = request(.kubelet, .kubectl, .etcd, .etcdctl, .bridge, .loopback, .pause)
         let sources = [ArtifactSource.mirror(upstream.base)]
@@ -52,7 +52,7 @@ import Values
       try upstream.put(kubelet, as: "kubelet")
       try upstream.put(binary("kubectl"), as: "kubectl")
       try await putArchives(upstream)
-      try await withScratchFolder { cache in
+      try await withScratchDirectory { cache in
         let store = ArtifactStore(hurried: cache)
         let wanted = request(.kubelet, .kubectl, .bridge, .loopback)
         let sources = [ArtifactSource.mirror(upstream.base)]
@@ -97,7 +97,7 @@ import Values
   @Test func notesMissingDigestsAndUnreachableSites() async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), as: "kubelet")
-      try await withScratchFolder { cache in
+      try await withScratchDirectory { cache in
         let store = ArtifactStore(hurried: cache)
         let sources = [ArtifactSource.mirror(upstream.base)]
         var stored = try await store.ensure(
@@ -116,7 +116,7 @@ import Values
         try await store.confirm(
           stored,
           request(.kubelet),
-          sources: sources + [.mirror("http://127.0.0.1:1"), .folder("/nowhere"), .build],
+          sources: sources + [.mirror("http://127.0.0.1:1"), .directory("/nowhere"), .build],
           progress: dead.sink
         )
         #expect(
@@ -130,7 +130,7 @@ import Values
   @Test func concurrentRunsFetchOnce() async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), as: "kubelet")
-      try await withScratchFolder { cache in
+      try await withScratchDirectory { cache in
         let store = ArtifactStore(hurried: cache)
         let sources = [ArtifactSource.mirror(upstream.base)]
         async let one = store.ensure(
@@ -205,7 +205,7 @@ import Values
       let kubelet = binary(String(repeating: "x", count: 100_000) + "end")
       try upstream.put(kubelet, as: "kubelet")
       for fault in faults { try upstream.mark("v1.20.2/bin/linux/amd64/kubelet", fault) }
-      try await withScratchFolder { cache in
+      try await withScratchDirectory { cache in
         let found = try await ArtifactStore(hurried: cache).ensure(
           request(.kubelet),
           sources: [.mirror(upstream.base)],
@@ -219,7 +219,7 @@ import Values
   @Test func triesTheNextSourceIfOneCannotBeReached() async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), as: "kubelet")
-      try await withScratchFolder { cache in
+      try await withScratchDirectory { cache in
         let log = EventLog()
         let found = try await ArtifactStore(hurried: cache).ensure(
           request(.kubelet),
@@ -252,7 +252,7 @@ import Values
   func readsTheNewestPatchRelease(answer: String, isValid: Bool) async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(Array(answer.utf8), at: "release/stable-1.20.txt")
-      try await withScratchFolder { cache in
+      try await withScratchDirectory { cache in
         let store = ArtifactStore(hurried: cache)
         let found = try? await store.newestPatch(
           of: Minor(1, 20),
@@ -280,17 +280,17 @@ import Values
         #expect(await patch([first, .published]) == nil, "\(first)")
       }
       #expect(upstream.requests.count == 1, "only the mirror without a list was asked, once")
-      try await withScratchFolder { folder in
-        #expect(await patch([.folder(folder), .published]) == nil)
+      try await withScratchDirectory { directory in
+        #expect(await patch([.directory(directory), .published]) == nil)
         try upstream.put(binary("kubelet"), as: "kubelet")
         _ = try await store.ensure(request(.kubelet), sources: [.published]) { _ in }
-        #expect(await patch([.folder(folder), .published]) == KubernetesVersion(1, 20, 15))
+        #expect(await patch([.directory(directory), .published]) == KubernetesVersion(1, 20, 15))
       }
     }
   }
 
   private func expectNothingCached(_ upstream: FakeUpstream, says text: String) async throws {
-    try await withScratchFolder { cache in
+    try await withScratchDirectory { cache in
       let failure = await #expect(throws: Failure.self) {
         try await ArtifactStore(hurried: cache).ensure(
           request(.kubelet),
@@ -306,24 +306,24 @@ import Values
 
   /// Adds archives of etcd and the CNI plugins in the form of their projects.
   private func putArchives(_ upstream: FakeUpstream, _ mark: String = "") async throws {
-    try await withScratchFolder { folder in
+    try await withScratchDirectory { directory in
       let stem = "etcd-v3.4.13-linux-amd64"
-      try LocalFile.makeFolder("\(folder)/\(stem)")
+      try LocalFile.makeDirectory("\(directory)/\(stem)")
       for name in ["\(stem)/etcd", "\(stem)/etcdctl", "bridge", "loopback"] {
         try LocalFile.write(
           binary(String(name.split(separator: "/").last ?? "") + mark),
-          to: "\(folder)/\(name)"
+          to: "\(directory)/\(name)"
         )
       }
       for (archive, members) in [("etcd", [stem]), ("cni", ["./bridge", "./loopback"])] {
         _ = try await Tool.output(
           "tar",
           ["-czf", "\(archive).tgz"] + members,
-          folder: folder,
+          directory: directory,
           purpose: "packing"
         )
       }
-      let etcd = try LocalFile.read("\(folder)/etcd.tgz")
+      let etcd = try LocalFile.read("\(directory)/etcd.tgz")
       let etcdPlace = "etcd-io/etcd/releases/download/v3.4.13"
       try upstream.put(etcd, at: "\(etcdPlace)/\(stem).tar.gz")
       try upstream.put(
@@ -332,7 +332,7 @@ import Values
         ),
         at: "\(etcdPlace)/SHA256SUMS"
       )
-      let plugins = try LocalFile.read("\(folder)/cni.tgz")
+      let plugins = try LocalFile.read("\(directory)/cni.tgz")
       let file = "cni-plugins-linux-amd64-v0.8.7.tgz"
       let place = "containernetworking/plugins/releases/download/v0.8.7"
       try upstream.put(plugins, at: "\(place)/\(file)")

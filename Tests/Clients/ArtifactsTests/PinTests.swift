@@ -21,7 +21,7 @@ import Values
   private static func fetch(
     _ pins: Pins,
     _ site: FakeUpstream,
-    _ needs: ArtifactRequest.Need = .files
+    _ needs: ArtifactRequest.Requirement = .files
   )
     async throws -> Digest?
   {
@@ -31,8 +31,8 @@ import Values
     return stored[.runc]?.digest
   }
 
-  @Test(arguments: [ArtifactRequest.Need.files, .digests])
-  func aKnownDigestWinsOverSiteAndCache(needs: ArtifactRequest.Need) async throws {
+  @Test(arguments: [ArtifactRequest.Requirement.files, .digests])
+  func aKnownDigestWinsOverSiteAndCache(needs: ArtifactRequest.Requirement) async throws {
     try await FakeUpstream.with { site in
       try Self.serve(Self.usual, on: site, hasChecksum: true)
       for start in ["http", "the cached http"] {
@@ -71,7 +71,7 @@ import Values
       }
       #expect(try await tags(.mirror(site.base), .published) == nil)
       #expect(site.requests.isEmpty)
-      #expect(try await tags(.folder("/none"), .published) == ["v1.2.3"])
+      #expect(try await tags(.directory("/none"), .published) == ["v1.2.3"])
     }
   }
 }

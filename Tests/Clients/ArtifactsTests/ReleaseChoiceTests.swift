@@ -24,7 +24,7 @@ import Values
 
   /// Puts a file into the cache as if `build` had made it.
   private static func build(_ name: ArtifactName, in store: ArtifactStore) throws {
-    try LocalFile.makeFolder(store.cache)
+    try LocalFile.makeDirectory(store.cache)
     try LocalFile.write(binary("built"), to: "\(store.cache)/built")
     _ = try store.artifactCache.put(
       "\(store.cache)/built",
@@ -56,7 +56,7 @@ import Values
       for image in [ArtifactName.pause, .busybox] { try Self.build(image, in: store) }
       #expect(try await names(.published, .build) == [.kubelet])
       #expect(log.notes.isEmpty)
-      #expect(try await names(.published, .build, .folder(upstream.root)) == Set(request.needed))
+      #expect(try await names(.published, .build, .directory(upstream.root)) == Set(request.needed))
     }
   }
 
@@ -71,7 +71,7 @@ import Values
     }
   }
 
-  @Test func theFormerEtcdServesUntilASourceHasTheNewOne() async throws {
+  @Test func thePreviousEtcdServesUntilASourceHasTheNewOne() async throws {
     try await FakeUpstream.with { upstream in
       let usual: KubernetesVersion = Catalog.standard.release(.etcdVersion, at: Self.recent.minor)
       try await Self.putEtcd("v3.6.8", on: upstream)
@@ -124,7 +124,7 @@ import Values
     }
   }
 
-  @Test func flannelIsDownloadedUnlessAFolderHasIt() async throws {
+  @Test func flannelIsDownloadedUnlessADirectoryHasIt() async throws {
     try await FakeUpstream.with { upstream in
       let daemon = "flannel-io/flannel/releases/download/v0.27.4/flanneld-amd64"
       try upstream.put(binary("flanneld"), at: daemon)
@@ -137,7 +137,7 @@ import Values
       func contents() async throws -> [[UInt8]] {
         let request = Self.wanted(.flanneld, .flannelPlugin)
         let stored = try await upstream.store()
-          .ensure(request, sources: [.published, .folder("\(upstream.root)/own")]) { _ in }
+          .ensure(request, sources: [.published, .directory("\(upstream.root)/own")]) { _ in }
         return try request.needed.compactMap { stored[$0] }.map { try LocalFile.read($0.path) }
       }
       #expect(try await contents() == [binary("flanneld"), binary("flannel-amd64")])

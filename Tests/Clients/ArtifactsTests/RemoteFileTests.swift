@@ -12,7 +12,10 @@ import Values
   private static let path = "v1.20.2/bin/linux/amd64/kubelet"
   private static let kubelet = binary("kubelet")
 
-  private static func ensure(_ upstream: FakeUpstream, _ needs: ArtifactRequest.Need = .digests)
+  private static func ensure(
+    _ upstream: FakeUpstream,
+    _ needs: ArtifactRequest.Requirement = .digests
+  )
     async throws -> StoredArtifact
   {
     var wanted = request(.kubelet)
@@ -65,7 +68,10 @@ import Values
   private static let plugins =
     "containernetworking/plugins/releases/download/v0.8.7/cni-plugins-linux-amd64-v0.8.7.tgz"
 
-  private static func members(_ upstream: FakeUpstream, _ needs: ArtifactRequest.Need = .digests)
+  private static func members(
+    _ upstream: FakeUpstream,
+    _ needs: ArtifactRequest.Requirement = .digests
+  )
     async throws -> [StoredArtifact]
   {
     var wanted = request(.bridge, .portmap)
@@ -109,9 +115,14 @@ import Values
   }
 
   @Test(arguments: [true, false]) func piecesGiveTheFileAgain(compressing: Bool) async throws {
-    try await withScratchFolder { folder in
-      _ = try await Tool.output("sh", ["-c", "seq 2500000 >file"], folder: folder, purpose: "seq")
-      let (file, store) = ("\(folder)/file", ArtifactStore(cache: "\(folder)/cache"))
+    try await withScratchDirectory { directory in
+      _ = try await Tool.output(
+        "sh",
+        ["-c", "seq 2500000 >file"],
+        directory: directory,
+        purpose: "seq"
+      )
+      let (file, store) = ("\(directory)/file", ArtifactStore(cache: "\(directory)/cache"))
       let digest = try LocalFile.digest(of: file)
       let packed = try await store.packed(file, digest: digest, compressing: compressing)
       #expect(packed.isCompressed == compressing && packed.pieces.count == (compressing ? 2 : 5))
@@ -128,7 +139,7 @@ import Values
       await #expect(throws: Failure.self) {
         try await store.packed(file, digest: digest, compressing: compressing)
       }
-      #expect(LocalFile.names(in: "\(folder)/cache/pieces").isEmpty)
+      #expect(LocalFile.names(in: "\(directory)/cache/pieces").isEmpty)
     }
   }
 }

@@ -29,8 +29,13 @@ import Values
       let bytes = [UInt8](repeating: 7, count: 1_500_000)
       let path = Self.path(of: .gvisor)
       try upstream.put(bytes, at: path)
-      let folder = "\(upstream.root)/\(path)".parentFolder
-      let sum = try await Tool.output("sha512sum", ["gvisor.tar.zstd"], folder: folder, purpose: "")
+      let directory = "\(upstream.root)/\(path)".parentDirectory
+      let sum = try await Tool.output(
+        "sha512sum",
+        ["gvisor.tar.zstd"],
+        directory: directory,
+        purpose: ""
+      )
       try upstream.put(Array(sum.utf8), at: "\(path).sha512")
 
       try upstream.put(bytes + [0], at: path)
@@ -53,12 +58,12 @@ import Values
     }
   }
 
-  @Test func anArchiveInAFolderWins() async throws {
+  @Test func anArchiveInADirectoryWins() async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(Array("another release".utf8), at: "own/amd64/kata-static.tar.zst")
       let stored = try await upstream.store().ensure(
         request(.kata, version: Self.version),
-        sources: [.published, .folder("\(upstream.root)/own")],
+        sources: [.published, .directory("\(upstream.root)/own")],
         progress: { _ in }
       )
       #expect(stored[.kata]?.digest == Digest(of: "another release"))

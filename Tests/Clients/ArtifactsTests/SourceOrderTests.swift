@@ -26,7 +26,7 @@ import Values
     try await FakeUpstream.with { upstream in
       if hasIt { try upstream.put(binary("of the mirror"), as: "kubelet") }
       try upstream.put(Self.kubelet("v1.20.2"), at: "own/kubelet")
-      let sources: [ArtifactSource] = [.mirror(upstream.base), .folder("\(upstream.root)/own")]
+      let sources: [ArtifactSource] = [.mirror(upstream.base), .directory("\(upstream.root)/own")]
       // `artifacts check` does not choose.
       #expect(try upstream.store().ready(request(.kubelet), [sources[1]]).count == 1)
       #expect(try await Self.ensure(sources, upstream) == sources[hasIt ? 0 : 1].label)
@@ -41,10 +41,10 @@ import Values
   func anotherReleaseIsNeverUsed(release: String, isRecorded: Bool) async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(Self.kubelet(release), at: "own/kubelet")
-      let (path, folder) = ("\(upstream.root)/own/kubelet", "\(upstream.root)/own")
+      let (path, directory) = ("\(upstream.root)/own/kubelet", "\(upstream.root)/own")
       if isRecorded {
         let cache = try upstream.store().artifactCache
-        let place = cache.cachedPath(.kubelet, request(.kubelet), .folder(folder))
+        let place = cache.cachedPath(.kubelet, request(.kubelet), .directory(directory))
         let artifact = StoredArtifact(
           name: .kubelet,
           version: "v1.20.2",
@@ -52,15 +52,15 @@ import Values
           digest: Digest(of: Self.kubelet(release)),
           size: Self.kubelet(release).count,
           path: path,
-          source: "folder \(folder)"
+          source: "folder \(directory)"
         )
-        try LocalFile.makeFolder(place.parentFolder)
+        try LocalFile.makeDirectory(place.parentDirectory)
         let status = try #require(FileStatus(of: path))
         try cache.write(ArtifactCache.Record(artifact: artifact, status: status), beside: place)
       }
       let mirror = ArtifactSource.mirror(upstream.base)
       let failure = await #expect(throws: Failure.self) {
-        try await Self.ensure([mirror, .folder(folder)], upstream)
+        try await Self.ensure([mirror, .directory(directory)], upstream)
       }
       #expect(failure?.why?.contains("\(path) is \(release), not v1.20.2") == true)
       #expect(failure?.remedy?.contains("correct kubernetes.version") == true)
@@ -68,7 +68,9 @@ import Values
 
       try upstream.put(binary("of the mirror"), as: "kubelet")
       let log = EventLog()
-      #expect(try await Self.ensure([.folder(folder), mirror], upstream, log) == mirror.label)
+      #expect(
+        try await Self.ensure([.directory(directory), mirror], upstream, log) == mirror.label
+      )
       #expect(log.notes == ["\(path) is \(release), not v1.20.2, so a later source is used"])
     }
   }
@@ -79,7 +81,7 @@ import Values
     ("", []),
   ])
   func readsTheReleaseOfABinary(text: String, releases: [String]) {
-    #expect(StampedRelease.all(in: Array(text.utf8)).map(\.description) == releases)
+    #expect(EmbeddedVersion.all(in: Array(text.utf8)).map(\.description) == releases)
   }
 
   @Test(arguments: [("3.4.23", true), ("3.5.9", true), ("3.3.27", true), ("3.0.0", false)])
@@ -90,18 +92,23 @@ import Values
       32: 64, 54: 56, 56: 1, 64: 1, 68: 6, 96: 255, 120: 136, 128: release.count,
     ]
     for (place, value) in fields { bytes[place] = UInt8(value) }
-    let program: [UInt8] = bytes + release.utf8
-    try await withScratchFolder { folder in
-      try LocalFile.write(program, to: "\(folder)/etcd")
-      let found = ArtifactStore(cache: "\(folder)/cache").ready(request(.etcd), [.folder(folder)])
+    let executable: [UInt8] = bytes + release.utf8
+    try await withScratchDirectory { directory in
+      try LocalFile.write(executable, to: "\(directory)/etcd")
+      let found = ArtifactStore(cache: "\(directory)/cache").ready(
+        request(.etcd),
+        [.directory(directory)]
+      )
       let etcd: StoredArtifact = try #require(found[.etcd])
       #expect(etcd.release == (isKnown ? KubernetesVersion(release) : nil))
       // Earlier builds share the cache, and skip a file whose `releases` lack that of Kubernetes.
-      let cache = ArtifactCache(folder: "\(folder)/programs")
+      let cache = ArtifactCache(directory: "\(directory)/programs")
       for _ in 0..<2 {
-        #expect(cache.find(.etcd, request(.etcd), from: .folder(folder))?.release == etcd.release)
+        #expect(
+          cache.find(.etcd, request(.etcd), from: .directory(directory))?.release == etcd.release
+        )
       }
-      let path: String = cache.cachedPath(.etcd, request(.etcd), .folder(folder)) + ".json"
+      let path: String = cache.cachedPath(.etcd, request(.etcd), .directory(directory)) + ".json"
       let record: JSONValue = try #require(JSONValue.parse(try LocalFile.read(path)))
       let keys: [String] = ["artifact", "status", "releases", "etcdReleases"]
       #expect(keys.filter { record[$0] == nil } == ["releases"])
@@ -109,34 +116,34 @@ import Values
     }
   }
 
-  @Test func aFolderThatCannotBeReadDiffersFromOneWithoutImages() async throws {
-    try await withScratchFolder { scratch in
-      let folder = "\(scratch)/source"
-      let source = ArtifactSource.folder(folder)
-      #expect(source.unreadFolder == folder)
-      try LocalFile.makeFolder(folder)
-      #expect(source.unreadFolder == folder)
-      try LocalFile.makeFolder("\(folder)/amd64/images")
-      #expect(source.unreadFolder == nil)
-      #expect(symlink("\(scratch)/unmounted", "\(folder)/images") == 0)
-      #expect(source.unreadFolder == "\(folder)/images")
+  @Test func aDirectoryThatCannotBeReadDiffersFromOneWithoutImages() async throws {
+    try await withScratchDirectory { scratch in
+      let directory = "\(scratch)/source"
+      let source = ArtifactSource.directory(directory)
+      #expect(source.unreadDirectory == directory)
+      try LocalFile.makeDirectory(directory)
+      #expect(source.unreadDirectory == directory)
+      try LocalFile.makeDirectory("\(directory)/amd64/images")
+      #expect(source.unreadDirectory == nil)
+      #expect(symlink("\(scratch)/unmounted", "\(directory)/images") == 0)
+      #expect(source.unreadDirectory == "\(directory)/images")
     }
   }
 
   @Test(arguments: [(false, "no snapshots"), (true, "`restore` needs etcdutl")])
   func saysWhatMissingToolsOfEtcdCost(hasEtcdctl: Bool, note: String) async throws {
-    try await withScratchFolder { folder in
-      if hasEtcdctl { try LocalFile.write(binary(""), to: "\(folder)/etcdctl") }
+    try await withScratchDirectory { directory in
+      if hasEtcdctl { try LocalFile.write(binary(""), to: "\(directory)/etcdctl") }
       let log = EventLog()
-      _ = try await ArtifactStore(cache: "\(folder)/cache")
-        .ensure(request(.etcdctl, .etcdutl), sources: [.folder(folder)], progress: log.sink)
+      _ = try await ArtifactStore(cache: "\(directory)/cache")
+        .ensure(request(.etcdctl, .etcdutl), sources: [.directory(directory)], progress: log.sink)
       #expect(log.notes.count == 1 && log.notes.allSatisfy { $0.contains(note) })
     }
   }
 }
 
 @Suite(.enabled(if: getenv("KUBEWRIGHT_PROGRAMS") != nil, "KUBEWRIGHT_PROGRAMS names no directory"))
-struct StampedReleaseRealProgramTests {
+struct EmbeddedVersionRealBinaryTests {
   @Test func readsWhatEtcdReports() async throws {
     let path = String(cString: try #require(getenv("KUBEWRIGHT_PROGRAMS"))) + "/etcd"
     let words = try await Tool.output(path, ["--version"], purpose: "asking etcd")
@@ -146,11 +153,11 @@ struct StampedReleaseRealProgramTests {
   }
 
   @Test(arguments: ["kubelet", "kube-apiserver", "kube-proxy"])
-  func readsWhatTheProgramReports(name: String) async throws {
+  func readsWhatTheBinaryReports(name: String) async throws {
     let path = String(cString: try #require(getenv("KUBEWRIGHT_PROGRAMS"))) + "/\(name)"
     let words = try await Tool.output(path, ["--version"], purpose: "asking \(name)")
       .split(whereSeparator: \.isWhitespace)
     let reported = try #require(words.last.flatMap { KubernetesVersion.reported(String($0)) })
-    #expect(StampedRelease.all(in: try LocalFile.read(path)) == [reported])
+    #expect(EmbeddedVersion.all(in: try LocalFile.read(path)) == [reported])
   }
 }

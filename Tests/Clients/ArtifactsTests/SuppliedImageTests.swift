@@ -42,8 +42,8 @@ import Values
     ),
   ])
   func readsNames(files: [String: String], names: [String], isOCILayout: Bool) async throws {
-    try await withScratchFolder { folder in
-      let path = "\(folder)/image.tar"
+    try await withScratchDirectory { directory in
+      let path = "\(directory)/image.tar"
       // A layer before the manifest that is longer than the limit for files that are read.
       let layer = ["a-layer": String(repeating: "x", count: 5 << 20)]
       try LocalFile.write(Self.archive(files.merging(layer) { $1 }), to: path)
@@ -75,15 +75,15 @@ import Values
 
   @Test(arguments: faulty.keys.sorted())
   func reportsUnusableArchives(why: String) async throws {
-    try await withScratchFolder { folder in
-      let path = "\(folder)/images/image.tar"
-      try LocalFile.makeFolder("\(folder)/images")
+    try await withScratchDirectory { directory in
+      let path = "\(directory)/images/image.tar"
+      try LocalFile.makeDirectory("\(directory)/images")
       try LocalFile.write(Self.faulty[why] ?? [], to: path)
       let failure = await #expect(throws: Failure.self) {
-        try await ArtifactStore(cache: "\(folder)/cache").images(
+        try await ArtifactStore(cache: "\(directory)/cache").images(
           for: .amd64,
           release: KubernetesVersion(1, 20, 2),
-          sources: [.published, .folder(folder)]
+          sources: [.published, .directory(directory)]
         )
       }
       #expect(failure?.what == "\(path) is not an archive of images")
@@ -92,20 +92,20 @@ import Values
   }
 
   @Test func findsTheArchivesOfAnArchitecture() async throws {
-    try await withScratchFolder { folder in
-      let store = ArtifactStore(cache: "\(folder)/cache")
+    try await withScratchDirectory { directory in
+      let store = ArtifactStore(cache: "\(directory)/cache")
       func write(_ name: String, to path: String) throws {
-        try LocalFile.makeFolder("\(folder)/\(path)".parentFolder)
+        try LocalFile.makeDirectory("\(directory)/\(path)".parentDirectory)
         try LocalFile.write(
           Self.archive(["manifest.json": #"[{"RepoTags": ["\#(name)"]}]"#]),
-          to: "\(folder)/\(path)"
+          to: "\(directory)/\(path)"
         )
       }
       func names(_ architecture: Architecture) async throws -> [String] {
         try await store.images(
           for: architecture,
           release: KubernetesVersion(1, 20, 2),
-          sources: [.folder(folder), .build]
+          sources: [.directory(directory), .build]
         )
         .flatMap { $0.references.map(\.familiar) }
       }
@@ -124,7 +124,7 @@ import Values
       #expect(try await names(.amd64) == ["web:1", "all:10"])
       try LocalFile.write(
         Self.archive(["manifest.json": #"[{"RepoTags": ["b:1", "web:1"]}]"#]),
-        to: "\(folder)/images/other.tar"
+        to: "\(directory)/images/other.tar"
       )
       let failure = await #expect(throws: Failure.self) { try await names(.amd64) }
       #expect(failure?.what == "two archives have the image docker.io/library/web:1")

@@ -38,10 +38,10 @@ import Foundation
     "\u{FEFF}horse", "\u{FFFD}\u{FFFD}h\0o\0r\0s\0e\0", "\u{FFFD}\u{FFFD}\0h\0o\0r\0s\0e\0",
     "\u{FFFD}\u{FFFD}\0h\0o\0r\0s\0e",
   ])
-  func aPassphraseThatIncludedTheMarkStillOpens(former: String) throws {
+  func aPassphraseThatIncludedTheMarkStillOpens(previous: String) throws {
     let scratch = try Scratch()
     let file = EncryptedFile("\(scratch.path)/encrypted")
-    let key = try EncryptedFile.Key(passphrase: Sensitive(former), work: 8)
+    let key = try EncryptedFile.Key(passphrase: Sensitive(previous), work: 8)
     try file.write(try scratch.write("content", to: "in"), key: key)
     try file.read(to: "\(scratch.path)/out", passphrase: Sensitive("horse"))
     #expect(try scratch.text(of: "out") == "content")
@@ -76,7 +76,7 @@ import Foundation
     #expect(problem()?.hasSuffix("is not a backup") == true)
   }
 
-  @Test func aFolderIsNotReplaced() throws {
+  @Test func aDirectoryIsNotReplaced() throws {
     let scratch = try Scratch()
     try scratch.write("kept", to: "backups/old")
     try scratch.write("new", to: "in")
@@ -124,7 +124,8 @@ import Foundation
       age("--decrypt", "--output", "opened", "ours")
       age("--encrypt", "--passphrase", "--output", "theirs", "in")
       """
-    let outcome = try await LocalCommand(["python3", "-c", script], folder: scratch.path).outcome()
+    let outcome = try await LocalCommand(["python3", "-c", script], directory: scratch.path)
+      .outcome()
     #expect(outcome.exitCode == 0, "\(outcome.error)")
     #expect(try Data(contentsOf: URL(filePath: "\(scratch.path)/opened")) == content)
     try EncryptedFile("\(scratch.path)/theirs")

@@ -35,10 +35,14 @@ struct DefinitionUpdateTests {
   ]
 
   @Test(arguments: cases)
-  func onlyAnUpgradeDropsAField(former: String, fields: String, expected: DefinitionUpdate.Verdict)
+  func onlyAnUpgradeDropsAField(
+    previous: String,
+    fields: String,
+    expected: DefinitionUpdate.Verdict
+  )
     throws
   {
-    let live = try definition("ab").annotated(["kubewright/chart-version": former])
+    let live = try definition("ab").annotated(["kubewright/chart-version": previous])
     let update = DefinitionUpdate(chart: chart, wanted: try definition(fields), live: live.content)
     #expect(update.verdict == expected)
   }

@@ -105,7 +105,7 @@ struct PresetTests {
     }
     var cluster = Self.cluster(.cilium)
     if isChosen { cluster.charts = [ChartSpec(name: "cilium", version: "1.20.1")] }
-    let succession = try #require(PresetSuccession(ofChart: "cilium", in: cluster))
+    let succession = try #require(PresetUpgradeCheck(ofChart: "cilium", in: cluster))
     do {
       _ = try await succession.check([APIObject(agent("v1.20.1"), reason: "")]) { path in
         path.hasSuffix(name) ? agent(tag) : nil
@@ -136,7 +136,7 @@ struct PresetTests {
 
   @Test(arguments: [("kube-system", false), ("cni", true)])
   func aChartOfTheSpecMustNotBringTheSameNetwork(namespace: String, isRefused: Bool) async throws {
-    let succession = try #require(PresetSuccession(ofChart: "cilium", in: Self.cluster(.cilium)))
+    let succession = try #require(PresetUpgradeCheck(ofChart: "cilium", in: Self.cluster(.cilium)))
     let metadata: JSONValue = [
       "name": "cilium", "namespace": .string(namespace), "labels": ["k8s-app": "cilium"],
     ]
@@ -154,7 +154,7 @@ struct PresetTests {
       let pool: JSONValue = ["name": .string(name), "cidr": .string(network)]
       return ["kind": "Installation", "spec": ["calicoNetwork": ["ipPools": [pool]]]]
     }
-    let calico = try #require(PresetSuccession(ofChart: "calico", in: Self.cluster(.calico)))
+    let calico = try #require(PresetUpgradeCheck(ofChart: "calico", in: Self.cluster(.calico)))
     let warnings = try? await calico.check([APIObject(installation(name, network), reason: "")]) {
       $0.hasSuffix("/installations/default") ? installation("first", "10.244.0.0/16") : [:]
     }
@@ -163,13 +163,13 @@ struct PresetTests {
 
   @Test func calicosAgentHasTheVersionOfTheChartOrOfTheValues() throws {
     let cluster = Self.cluster(.calico)
-    let calico = try #require(PresetSuccession(ofChart: "calico", in: cluster))
+    let calico = try #require(PresetUpgradeCheck(ofChart: "calico", in: cluster))
     let usual = try #require(calico.agent(ofVersion: "v3.32.1", values: [:]))
     #expect(usual.path == "/apis/apps/v1/namespaces/calico-system/daemonsets/calico-node")
     #expect(usual.version == KubernetesVersion(3, 32, 1))
     let pinned: JSONValue = ["tigeraOperator": ["version": "v1.42.0"]]
     #expect(try #require(calico.agent(ofVersion: "v3.32.1", values: pinned)).version == nil)
-    let definitions = try #require(PresetSuccession(ofChart: "calico-crds", in: cluster))
+    let definitions = try #require(PresetUpgradeCheck(ofChart: "calico-crds", in: cluster))
     #expect(definitions.agent(ofVersion: "v3.32.1", values: [:]) == nil)
   }
 }

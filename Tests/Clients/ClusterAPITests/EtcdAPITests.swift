@@ -11,7 +11,7 @@ import Values
   /// A gateway that answers only at `prefix`.
   ///
   /// It rejects the first two additions, like a cluster whose members have just connected.
-  private static func program(_ prefix: String) -> String {
+  private static func script(_ prefix: String) -> String {
     """
     import http.server, json
     members, refusals = [{"ID": "9372538179322589801", "name": "a", "peerURLs": ["https://192.0.2.1:2380"]}], [0]
@@ -96,7 +96,7 @@ import Values
 
   @Test("members can be added and removed", arguments: ["/v3", "/v3beta", "/v3alpha"])
   func members(_ gateway: String) async throws {
-    try await TLSServer.with(program: Self.program(gateway)) { server in
+    try await TLSServer.with(script: Self.script(gateway)) { server in
       try await SecureClient.with(
         base: "https://127.0.0.1:\(server.port)",
         authority: try server.read("ca.crt"),
@@ -151,7 +151,7 @@ import Values
     (#"["etcdserver: no leader"]"#, "not healthy", false), ("[]", "not healthy", false),
   ])
   func aMemberSaysWhatItLacks(_ errors: String, _ problem: String, _ isFull: Bool) async throws {
-    try await TLSServer.with(program: Self.ailing(errors)) { server in
+    try await TLSServer.with(script: Self.ailing(errors)) { server in
       try await SecureClient.with(
         base: "https://127.0.0.1:\(server.port)",
         authority: try server.read("ca.crt"),

@@ -10,7 +10,7 @@ import Values
 @Suite(.needsPackages) struct ListTests {
   @Test("a list arrives in pages", arguments: [0, 1, 250, 1200])
   func pages(count: Int) async throws {
-    try await TLSServer.with(program: Self.program(count: count, expiring: 0)) { server in
+    try await TLSServer.with(script: Self.script(count: count, expiring: 0)) { server in
       try await server.client { client in
         let api = KubernetesAPI(client: client)
         let names = try await api.nodes().map(\.name)
@@ -33,7 +33,7 @@ import Values
 
   @Test("an expired list starts again", arguments: [1, 100])
   func expired(times: Int) async throws {
-    try await TLSServer.with(program: Self.program(count: 600, expiring: times)) { server in
+    try await TLSServer.with(script: Self.script(count: 600, expiring: times)) { server in
       try await server.client { client in
         let api = KubernetesAPI(client: client)
         guard times > 1 else {
@@ -47,8 +47,8 @@ import Values
   }
 
   @Test func `a request waits until the API server has another member of etcd`() async throws {
-    let program = Self.program(count: 1, expiring: 0, unavailable: 2)
-    try await TLSServer.with(program: program) { server in
+    let script = Self.script(count: 1, expiring: 0, unavailable: 2)
+    try await TLSServer.with(script: script) { server in
       try await server.client { client in
         let nodes = try await KubernetesAPI(client: client).nodes()
         #expect(nodes.count == 1)
@@ -57,7 +57,7 @@ import Values
   }
 
   /// Refuses to answer with more than 500 nodes; the first continuations expire.
-  private static func program(count: Int, expiring: Int, unavailable: Int = 0) -> String {
+  private static func script(count: Int, expiring: Int, unavailable: Int = 0) -> String {
     """
     import http.server, json, urllib.parse
     expiring = \(expiring)

@@ -9,7 +9,7 @@ import Values
 /// Nodes that are followed over a real connection.
 @Suite(.needsPackages) struct NodeWatchTests {
   @Test func changesArriveWithoutAnotherList() async throws {
-    try await TLSServer.with(program: Self.program) { server in
+    try await TLSServer.with(script: Self.script) { server in
       try await server.client { client in
         let api = KubernetesAPI(client: client)
         var watch = NodeWatch(["a", "b"])
@@ -26,7 +26,7 @@ import Values
   /// Its watches tell of another node, of b, and of a's end; then the version has expired.
   ///
   /// The second watch never ends, so the client has to leave it.
-  private static let program = """
+  private static let script = """
     import http.server, json, urllib.parse
     lists = 0
     def node(name, version, message=""):

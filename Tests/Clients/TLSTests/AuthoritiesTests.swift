@@ -18,12 +18,12 @@ import Values
       environment: ["SSL_CERT_FILE": ""],
       places: ["\(scratch.path)/none", empty, scratch.path, bundle]
     )
-    #expect(found.path == bundle && !found.isFolder)
+    #expect(found.path == bundle && !found.isDirectory)
     _ = try scratch.write(Self.pem, to: "0a1b2c3d.0")
-    let folder = try Authorities.find(environment: [:], places: [empty, scratch.path, bundle])
-    #expect(folder.path == scratch.path && folder.isFolder)
+    let directory = try Authorities.find(environment: [:], places: [empty, scratch.path, bundle])
+    #expect(directory.path == scratch.path && directory.isDirectory)
     let environment = ["SSL_CERT_DIR": scratch.path]
-    #expect(try Authorities.find(environment: environment, places: [bundle]) == folder)
+    #expect(try Authorities.find(environment: environment, places: [bundle]) == directory)
   }
 
   @Test func variablesPrecedePlacesInTheirOrder() throws {

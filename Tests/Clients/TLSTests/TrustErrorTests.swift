@@ -9,7 +9,7 @@ import Values
 
 /// The errors for rejected certificates.
 @Suite(.needsPackages) struct TrustErrorTests {
-  static let shown = ShownCertificate(
+  static let shown = PeerCertificate(
     subject: "CN=eks.example",
     issuer: "CN=Proxy",
     begins: Timestamp(seconds: 1_000),
@@ -18,7 +18,7 @@ import Values
 
   private static func failure(
     _ trustError: TrustError,
-    _ shown: ShownCertificate? = shown,
+    _ shown: PeerCertificate? = shown,
     proxy: String? = nil,
     at seconds: Int64 = 1_500
   ) -> Failure {
@@ -26,7 +26,7 @@ import Values
       host: "eks.example",
       shown: shown,
       proxy: proxy,
-      authorities: Authorities(path: "/a.crt", variables: ["SSL_CERT_FILE"], isFolder: false),
+      authorities: Authorities(path: "/a.crt", variables: ["SSL_CERT_FILE"], isDirectory: false),
       now: Timestamp(seconds: seconds)
     )
   }
@@ -69,11 +69,11 @@ import Values
     try await TLSServer.with(
       certificates: "leaf server /CN=server subjectAltName=IP:127.0.0.1"
     ) { server in
-      let shown = await ShownCertificate.of(host: "127.0.0.1", port: server.port)
+      let shown = await PeerCertificate.of(host: "127.0.0.1", port: server.port)
       #expect(shown?.issuer == "CN=ca")
       #expect(shown?.subject.hasPrefix("CN=server") == true)
       #expect(shown?.fault(at: .now()) == nil)
     }
-    #expect(await ShownCertificate.of(host: "127.0.0.1", port: 1) == nil)
+    #expect(await PeerCertificate.of(host: "127.0.0.1", port: 1) == nil)
   }
 }

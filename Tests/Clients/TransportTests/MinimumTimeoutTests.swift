@@ -18,10 +18,10 @@ import Values
         address: "127.0.0.1",
         configFile: try scratch.write("", to: "own")
       ),
-      folder: scratch.path,
+      directory: scratch.path,
       limits: SSHLimits(MinimumTimeout(.seconds(seconds)))
     )
-    let file = try scratch.write(arguments.configuration(workingFolder: "/"), to: "config")
+    let file = try scratch.write(arguments.configuration(workingDirectory: "/"), to: "config")
     let settings = try await Command.run("ssh", "-G", "-F", file, "127.0.0.1").output
     #expect(settings.contains("connecttimeout \(connect)\n"))
     #expect(settings.contains("serveralivecountmax \(count)\n"))

@@ -9,7 +9,7 @@ import Testing
 @Suite("The command that starts a script as root", .needsRoot)
 struct RootScriptTests {
   static let scripts = [
-    RootScript.program,
+    RootScript.script,
     RootScript.upload(path: "/a/b", digest: "00", mode: "0600"),
   ]
 
@@ -42,7 +42,7 @@ struct RootScriptTests {
     arguments: [["dash"], ["bash", "--posix"], ["busybox", "sh"]]
   )
   func shells(shell: [String]) async throws {
-    let words = RootScript.program.words(token: "t0", password: false)
+    let words = RootScript.script.words(token: "t0", password: false)
     let result = try await Command.run(
       shell + ["-c", words[3], "sh", "t0"],
       input: RootScript.framed("echo out; echo err >&2; read x || exit 9")
@@ -53,7 +53,7 @@ struct RootScriptTests {
 
   @Test("no sh runs an incomplete script", arguments: ["dash", "bash", "busybox sh"])
   func cutShort(shell: String) async throws {
-    let words = RootScript.program.words(token: "t0", password: false)
+    let words = RootScript.script.words(token: "t0", password: false)
     let whole = RootScript.framed("echo one\necho two\necho three")
     for length in [1, 4, 10, 14, whole.utf8.count - 2] {
       let result = try await Command.run(

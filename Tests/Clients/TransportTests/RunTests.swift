@@ -30,11 +30,11 @@ struct RunTests {
   }
 
   private func run(
-    _ program: String,
+    _ script: String,
     deadline: Duration = .seconds(120)
   ) async throws -> (result: ScriptResult, lines: [String]) {
     let lines = Lines()
-    let result = try await transport.run(script: program, deadline: deadline) { lines.add($0) }
+    let result = try await transport.run(script: script, deadline: deadline) { lines.add($0) }
     await transport.close()
     return (result, lines.all)
   }

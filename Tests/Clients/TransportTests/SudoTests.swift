@@ -64,11 +64,11 @@ struct SudoTests {
       let person = Operator(user.password)
       let transport = try server.transport(user: user.name, askPassword: person.answer)
       let seen = Lines()
-      let program = "echo on; id -u; cat; echo done; echo err >&2"
+      let script = "echo on; id -u; cat; echo done; echo err >&2"
       try await withThrowingTaskGroup(of: ScriptResult.self) { group in
         for _ in 0..<3 {
           group.addTask {
-            try await transport.run(script: program, deadline: .seconds(120)) { _ in
+            try await transport.run(script: script, deadline: .seconds(120)) { _ in
               for process in ProcessTable.visible(user.password) { seen.add("\(process)") }
             }
           }

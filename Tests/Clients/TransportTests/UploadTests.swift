@@ -37,8 +37,8 @@ struct UploadTests {
     return stat(path, &status) == 0 ? status.st_mode & 0o7777 : 0
   }
 
-  private func names(in folder: String) -> [String] {
-    ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).sorted()
+  private func names(in directory: String) -> [String] {
+    ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()
   }
 
   @Test(
@@ -124,25 +124,25 @@ struct UploadTests {
   func cut() async throws {
     let server = try await SSHServer()
     let transport = try server.transport()
-    let folder = "\(scratch.path)/target"
-    mkdir(folder, 0o700)
+    let directory = "\(scratch.path)/target"
+    mkdir(directory, 0o700)
     let file = try scratch.write(bytes(256 << 20), to: "from")
     let upload = Task { [transport] in
       try await transport.upload(
         file: file,
-        to: "\(folder)/to",
+        to: "\(directory)/to",
         digest: Digest(of: "x"),
         mode: 0o600,
         onProgress: { _ in }
       )
     }
-    while names(in: folder).isEmpty { try await Task.sleep(for: .milliseconds(2)) }
+    while names(in: directory).isEmpty { try await Task.sleep(for: .milliseconds(2)) }
     server.cut()
     await #expect { try await upload.value } throws: { ($0 as? Failure)?.kind == .unreachable }
     await transport.close()
     // The host's sh notices the end of its input, and removes the file.
-    while !names(in: folder).isEmpty { try await Task.sleep(for: .milliseconds(10)) }
-    #expect(names(in: folder) == [])
+    while !names(in: directory).isEmpty { try await Task.sleep(for: .milliseconds(10)) }
+    #expect(names(in: directory) == [])
   }
 
   @Test("a missing file")

@@ -28,7 +28,7 @@ struct FactTests {
       .kataVersion: 22, .legacyKataVersion: 22, .ecrCredentialProviderVersion: 27,
       .crioRepository: 28, .crioSigner: 28, .authenticationConfigAPIVersion: 29,
       .metalLBChart: 25, .ciliumChart: 31, .traefikChart: 31, .gatewayAPIChart: 31,
-      .calicoChart: 33, .formerCalicoChart: 24,
+      .calicoChart: 33, .previousCalicoChart: 24,
     ]
     for minor in catalog.minors {
       #expect(

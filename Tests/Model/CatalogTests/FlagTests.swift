@@ -8,7 +8,7 @@ import Values
 /// before `came`.
 struct FlagTests {
   @Test(arguments: [
-    (ServerProgram.apiServer, "insecure-port", 24), (.apiServer, "insecure-bind-address", 24),
+    (KubernetesComponent.apiServer, "insecure-port", 24), (.apiServer, "insecure-bind-address", 24),
     (.apiServer, "kubelet-https", 22), (.apiServer, "basic-auth-file", 19),
     (.apiServer, "experimental-encryption-provider-config", 24),
     (.apiServer, "enable-swagger-ui", 24), (.apiServer, "cloud-provider", 33),
@@ -21,13 +21,13 @@ struct FlagTests {
     (.kubelet, "containerd", 37), (.controllerManager, "concurrent-service-syncs", 37),
     (.proxy, "conntrack-max", 15), (.proxy, "cleanup-ipvs", 21),
   ])
-  func flagWentAway(program: ServerProgram, flag: String, gone: Int) {
-    #expect(Catalog.standard.has(flag: flag, of: program, at: Minor(1, gone - 1)))
-    #expect(!Catalog.standard.has(flag: flag, of: program, at: Minor(1, gone)))
+  func flagWentAway(component: KubernetesComponent, flag: String, gone: Int) {
+    #expect(Catalog.standard.has(flag: flag, of: component, at: Minor(1, gone - 1)))
+    #expect(!Catalog.standard.has(flag: flag, of: component, at: Minor(1, gone)))
   }
 
   @Test(arguments: [
-    (ServerProgram.apiServer, "encryption-provider-config", 13),
+    (KubernetesComponent.apiServer, "encryption-provider-config", 13),
     (.apiServer, "api-audiences", 13), (.apiServer, "authorization-config", 29),
     (.apiServer, "service-account-extend-token-expiration", 19),
     (.controllerManager, "authentication-kubeconfig", 12),
@@ -36,15 +36,15 @@ struct FlagTests {
     (.kubelet, "image-credential-provider-config", 20), (.kubelet, "config-dir", 28),
     (.kubelet, "fail-cgroupv1", 31), (.proxy, "conntrack-tcp-be-liberal", 29),
   ])
-  func flagCame(program: ServerProgram, flag: String, came: Int) {
-    #expect(!Catalog.standard.has(flag: flag, of: program, at: Minor(1, came - 1)))
-    #expect(Catalog.standard.has(flag: flag, of: program, at: Minor(1, came)))
+  func flagCame(component: KubernetesComponent, flag: String, came: Int) {
+    #expect(!Catalog.standard.has(flag: flag, of: component, at: Minor(1, came - 1)))
+    #expect(Catalog.standard.has(flag: flag, of: component, at: Minor(1, came)))
   }
 
   /// Flags that every minor must have.
   @Test(arguments: [
     (
-      ServerProgram.apiServer,
+      KubernetesComponent.apiServer,
       [
         "advertise-address", "allow-privileged", "anonymous-auth", "audit-log-maxage",
         "audit-log-maxbackup", "audit-log-maxsize", "audit-log-path", "audit-policy-file",
@@ -82,10 +82,10 @@ struct FlagTests {
     ),
     (.proxy, ["config", "hostname-override", "kubeconfig"]),
   ])
-  func flagIsThereThroughout(program: ServerProgram, flags: [String]) {
+  func flagIsThereThroughout(component: KubernetesComponent, flags: [String]) {
     for minor in Catalog.standard.minors {
-      let missing = Set(flags).subtracting(Catalog.standard.flags(of: program, at: minor))
-      #expect(missing.isEmpty, "\(program.rawValue) \(minor)")
+      let missing = Set(flags).subtracting(Catalog.standard.flags(of: component, at: minor))
+      #expect(missing.isEmpty, "\(component.rawValue) \(minor)")
     }
   }
 

@@ -59,10 +59,10 @@ struct PublicationTests {
   }
 
   /// A member does not start with the data of a newer minor.
-  @Test func aFormerEtcdHasTheSameMinor() {
+  @Test func aPreviousEtcdHasTheSameMinor() {
     for step in FactKey.etcdVersion.steps {
-      for former in step.former {
-        #expect(KubernetesVersion(former)?.minor == KubernetesVersion(step.value)?.minor)
+      for previous in step.previous {
+        #expect(KubernetesVersion(previous)?.minor == KubernetesVersion(step.value)?.minor)
       }
     }
   }

@@ -5,7 +5,7 @@ import Testing
 import Values
 
 struct SettingNamesTests {
-  static let cases: [(SettingNames, String, Minor?, SettingNames.Absence?)] = [
+  static let cases: [(SettingNames, String, Minor?, SettingNames.MissingReason?)] = [
     (.featureGates, "SidecarContainers", Minor(1, 27), .added(in: Minor(1, 28))),
     (.featureGates, "SidecarContainers", Minor(1, 36), nil),
     (.featureGates, "SidecarContainers", Minor(1, 37), .removed(in: Minor(1, 37))),
@@ -28,7 +28,7 @@ struct SettingNamesTests {
     names: SettingNames,
     name: String,
     minor: Minor?,
-    absence: SettingNames.Absence?
+    absence: SettingNames.MissingReason?
   ) {
     #expect(names.absence(of: name, at: minor) == absence)
   }

@@ -8,20 +8,20 @@ import Values
 struct SettingTableTests {
   @Test func theTableParsesCompletely() {
     #expect(SettingTable.standard.malformed == [])
-    for program in ServerProgram.allCases {
-      #expect(!SettingNames.flags(program).settings.isEmpty)
+    for component in KubernetesComponent.allCases {
+      #expect(!SettingNames.flags(component).settings.isEmpty)
     }
     #expect(!SettingNames.etcdFlags.settings.isEmpty)
   }
 
-  @Test(arguments: ServerProgram.allCases)
-  func explainedAndPairedNamesExistInSomeMinor(program: ServerProgram) throws {
-    for row in SettingNames.flags(program).settings {
-      #expect(row.adoption != .convert || program == .proxy && row.field != nil, "\(row.name)")
+  @Test(arguments: KubernetesComponent.allCases)
+  func explainedAndPairedNamesExistInSomeMinor(component: KubernetesComponent) throws {
+    for row in SettingNames.flags(component).settings {
+      #expect(row.adoption != .convert || component == .proxy && row.field != nil, "\(row.name)")
       guard row.reason != nil || row.field != nil else { continue }
-      #expect(Catalog.standard.record(flag: row.name, of: program) != nil, "\(row.name)")
+      #expect(Catalog.standard.record(flag: row.name, of: component) != nil, "\(row.name)")
       guard let field = row.field else { continue }
-      let kind = try #require(program.configKind)
+      let kind = try #require(component.configKind)
       #expect(Catalog.standard.record(field: field, of: kind) != nil, "\(field)")
     }
   }

@@ -85,7 +85,7 @@ struct SpanTableTests {
     let others: [SettingNames] = [
       .etcdFlags, .fields(.kubelet), .fields(.kubeProxy), .fields(.scheduler),
     ]
-    for names in ServerProgram.allCases.map(SettingNames.flags) + others {
+    for names in KubernetesComponent.allCases.map(SettingNames.flags) + others {
       let unknown = names.types.keys.filter { name in
         let parent = name.split(separator: ".").dropLast().joined(separator: ".")
         return names.table.records[name] == nil && names.types[parent] == nil

@@ -50,7 +50,7 @@ struct HostFileTests {
     #expect(notes.map { $0.message.hasSuffix("change it to /var/lib/kubelet") } == [true])
   }
 
-  @Test func onlyTheHostsOfAProgramGetItsFile() throws {
+  @Test func onlyTheHostsOfAComponentGetItsFile() throws {
     let result = try Self.kubeadm(
       "apiServer: {extraArgs: {admission-control-config-file: /etc/a.yaml, client-ca-file: /etc/b, "
         + "audit-log-path: /var/lib/rancher/k3s/audit.log}}"
@@ -105,8 +105,8 @@ struct HostFileTests {
     let (path, text) = ("group_vars/k8s_cluster.yml", "kube_version: 1.34.3\n")
     let files =
       [
-        InputFile(path: path, text: text, pathInFolder: path),
-        InputFile(path: "a.yml", text: "", pathInFolder: "group_vars/k8s_cluster/a.yml"),
+        InputFile(path: path, text: text, pathInDirectory: path),
+        InputFile(path: "a.yml", text: "", pathInDirectory: "group_vars/k8s_cluster/a.yml"),
       ] + (isPassed ? [InputFile(path: path, text: text)] : [])
     let result = try Self.kubespray("", files)
     try result.expect(["kubernetes/version": isPassed ? "v1.34.3" : "v1.33.4"])

@@ -89,7 +89,9 @@ struct K0sctlTests {
       ]
     )
     #expect(spec.hosts[1].labels == ["a": "b", "c": "1"])
-    #expect(spec.hosts[1].kubelet == ProgramSettings(flags: ["v": ["2"]], config: ["maxPods": 200]))
+    #expect(
+      spec.hosts[1].kubelet == ComponentSettings(flags: ["v": ["2"]], config: ["maxPods": 200])
+    )
     #expect(
       conversion.text.contains(
         "  hostDefaults: {system: {swap: keep}, ssh: {user: root, identityFile: id, jump: \"j@b.example\"}}\n"
@@ -99,7 +101,7 @@ struct K0sctlTests {
 
   /// The last chart stays the last with a higher `order`.
   @Test func noChangeIsSilent() throws {
-    let silent = try SilentChanges.of([InputFile(path: "k", text: Self.file)])
+    let silent = try UnreportedChanges.of([InputFile(path: "k", text: Self.file)])
     #expect(silent == ["k, document 1: spec.k0s.config.spec.extensions.helm.charts[0].order "])
   }
 
@@ -125,7 +127,7 @@ struct K0sctlTests {
 
   @Test func relativePathsStayWithTheSource() throws {
     var choices = Conversion.Choices()
-    choices.folder = "/old/"
+    choices.directory = "/old/"
     let text = try Conversion(Self.file, file: "k", choices: choices).text
     #expect(["/old/id", "/old/a.yaml", "/old/x/b.conf"].filter { !text.contains($0) } == [])
   }

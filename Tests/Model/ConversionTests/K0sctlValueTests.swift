@@ -61,7 +61,7 @@ struct K0sctlValueTests {
     #expect(conversion.lost == [])
   }
 
-  @Test func eachFlagOfALineHasItsOwnFate() throws {
+  @Test func eachFlagOfALineHasItsOwnOutcome() throws {
     let notes = try convert(
       worker: "installFlags: ['--labels=a=b --debug --disable-components=coredns,other']"
     ).notes

@@ -65,7 +65,8 @@ struct KubeadmTests {
 
   @Test(arguments: [0, 4]) func noChangeIsSilent(hosts: Int) throws {
     #expect(
-      try SilentChanges.of([InputFile(path: "k", text: Self.file)], choices: .naming(hosts)) == []
+      try UnreportedChanges.of([InputFile(path: "k", text: Self.file)], choices: .naming(hosts))
+        == []
     )
   }
 

@@ -17,7 +17,7 @@ struct KubeadmValueTests {
     }
     let conversion = try Conversion(files, choices: .naming(hosts))
     #expect(conversion.errors == [])
-    #expect(try SilentChanges.of(files, choices: .naming(hosts)) == [])
+    #expect(try UnreportedChanges.of(files, choices: .naming(hosts)) == [])
     return conversion
   }
 
@@ -57,12 +57,12 @@ struct KubeadmValueTests {
     #expect(conversion.text.contains("# Join:5:"))
   }
 
-  @Test func noHostBecomesTheOperatorsComputer() throws {
+  @Test func noHostBecomesTheOperatorsMachine() throws {
     try convert(hosts: 0, ["Init": "nodeRegistration: {kubeletExtraArgs: {node-ip: 192.0.2.11}}"])
       .expect(["hosts/0/ssh/address": "192.0.2.11"])
   }
 
-  @Test func eachFieldHasItsOwnFate() throws {
+  @Test func eachFieldHasItsOwnOutcome() throws {
     let conversion = try convert([
       "Cluster": "networking: {serviceSubnet: 10.233.0.0/18}\nencryptionAlgorithm: ECDSA-P384",
       "Kubelet": """

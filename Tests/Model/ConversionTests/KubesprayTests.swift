@@ -92,7 +92,7 @@ struct KubesprayTests {
     #expect(found.filter { $0.severity == .error } == [])
     #expect(conversion.notes.filter { $0.severity == .warning && !$0.keyPath.isEmpty } == [])
     // The other keys are the structure of the listing, which Ansible writes.
-    let silent = try SilentChanges.of([input])
+    let silent = try UnreportedChanges.of([input])
     #expect(silent.filter { $0.contains("all.vars") } == [])
   }
 
@@ -155,7 +155,7 @@ struct KubesprayTests {
 
   /// The warning about the DNS cache must not pass for one about the whole listing.
   @Test func onlyAVariableWithoutEffectIsSilent() throws {
-    let silent = try SilentChanges.of([Self.listing("ntp_a: 1, other: 1")])
+    let silent = try UnreportedChanges.of([Self.listing("ntp_a: 1, other: 1")])
     let variables = silent.filter { $0.contains("all.vars") }
     #expect(variables.map { $0.contains("ntp_a") } == [true])
   }

@@ -189,7 +189,7 @@ struct RancherTests {
   @Test(arguments: RancherTool.allCases)
   func changesNothingInSilence(tool: RancherTool) throws {
     let files = tool == .k3s ? Self.k3s : Self.rke2
-    let silent = try SilentChanges.of(files, choices: choices(hosts: 3))
+    let silent = try UnreportedChanges.of(files, choices: choices(hosts: 3))
     #expect(silent.isEmpty)
   }
 }

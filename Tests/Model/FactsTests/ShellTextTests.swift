@@ -23,7 +23,7 @@ import Testing
     ("x=$(\n  date\n)\nfor l in a; do\n  case $l in\n    *b) echo 1 ;;\n  esac\ndone", 0),
     ("while read -r x; do\n  y=$(\n    case $x in\n      *b) ;;\n    esac\n  )\ndone", 0),
   ])
-  func oldBash(program: String, complaints: Int) {
-    #expect(ShellText.unreadableByOldBash(program).count == complaints)
+  func oldBash(script: String, complaints: Int) {
+    #expect(ShellText.unreadableByOldBash(script).count == complaints)
   }
 }

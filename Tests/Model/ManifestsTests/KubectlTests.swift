@@ -93,7 +93,7 @@ import Foundation
   private static let cases = scalars + keys + files + jsonAndLists
 
   /// A directory with the programs of a release of Kubernetes.
-  private static let programs = ProcessInfo.processInfo.environment["KUBEWRIGHT_PROGRAMS"]
+  private static let binaries = ProcessInfo.processInfo.environment["KUBEWRIGHT_PROGRAMS"]
 
   @Test(arguments: cases)
   func readsAlike(example: Case) {
@@ -103,11 +103,11 @@ import Foundation
     #expect(found.objects.allSatisfy { $0.kind == "A" && $0.namespace == nil })
   }
 
-  @Test(.enabled(if: programs != nil), arguments: cases)
+  @Test(.enabled(if: binaries != nil), arguments: cases)
   func kubectlFindsTheseValues(example: Case) async throws {
     let scratch = try Scratch()
     let result = try await Command.run(
-      "\(Self.programs ?? "")/kubectl",
+      "\(Self.binaries ?? "")/kubectl",
       "--kubeconfig=/dev/null",
       "annotate",
       "--local",

@@ -45,8 +45,8 @@ struct ObjectMaskTests {
   @Test(arguments: ["data: {script: login}", "data: {other: a}"])
   func aPasswordThatHasLeftTheValuesIsHidden(now: String) throws {
     let object = APIObject(try Self.value(now, ""), reason: "").owned(by: "shop", in: "shop")
-    let former = try Self.value("data: {script: login PW}", "swordfish")
-    let shown = try #require(ObjectText.shown(object, from: former, to: object.content).old)
+    let previous = try Self.value("data: {script: login PW}", "swordfish")
+    let shown = try #require(ObjectText.shown(object, from: previous, to: object.content).old)
     #expect(shown.contains("script: (hidden)"))
   }
 

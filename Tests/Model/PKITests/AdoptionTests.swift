@@ -9,11 +9,11 @@ import Values
 @Suite struct AdoptionTests {
   @Test func `an interrupted adoption can be repeated, but not with another cluster`() async throws
   {
-    let folder = try Scratch()
-    let adopted = PKIStore(directory: "\(folder.path)/adopted", issuance: .at(newYear))
+    let directory = try Scratch()
+    let adopted = PKIStore(directory: "\(directory.path)/adopted", issuance: .at(newYear))
     var clusters: [PKIBundle] = []
     for name in ["one", "two"] {
-      let store = PKIStore(directory: "\(folder.path)/\(name)", issuance: .at(newYear))
+      let store = PKIStore(directory: "\(directory.path)/\(name)", issuance: .at(newYear))
       clusters.append(try await store.ensure(cluster: .sample()).bundle)
     }
     func takeOver(_ cluster: PKIBundle) throws {
@@ -31,11 +31,11 @@ import Values
   }
 
   @Test func `etcd gets a CA of its own if one has signed everything`() async throws {
-    let folder = try Scratch()
-    let cluster = try await PKIStore(directory: "\(folder.path)/one", issuance: .at(newYear))
+    let directory = try Scratch()
+    let cluster = try await PKIStore(directory: "\(directory.path)/one", issuance: .at(newYear))
       .ensure(cluster: .sample()).bundle
     let shared = try #require(cluster.authorities[.cluster])
-    let store = PKIStore(directory: "\(folder.path)/adopted", issuance: .at(newYear))
+    let store = PKIStore(directory: "\(directory.path)/adopted", issuance: .at(newYear))
     try store.takeOver(
       authorities: [.cluster: shared, .etcd: shared],
       serviceAccountKey: cluster.serviceAccountKey
@@ -56,13 +56,13 @@ import Values
   /// etcd has the name of the key beside each secret.
   @Test(arguments: [["key"], ["new", "key7", "key2"], ["key1"]])
   func `encryption keys keep their names and their order`(_ names: [String]) async throws {
-    let folder = try Scratch()
-    let cluster = try await PKIStore(directory: "\(folder.path)/one", issuance: .at(newYear))
+    let directory = try Scratch()
+    let cluster = try await PKIStore(directory: "\(directory.path)/one", issuance: .at(newYear))
       .ensure(cluster: .sample()).bundle
     let keys = names.enumerated().map { index, name in
       EncryptionKey(name: name, secret: Sensitive(String(repeating: "\(index)", count: 42) + "A="))
     }
-    let adopted = PKIStore(directory: "\(folder.path)/adopted", issuance: .at(newYear))
+    let adopted = PKIStore(directory: "\(directory.path)/adopted", issuance: .at(newYear))
     for _ in 1...2 {
       try adopted.takeOver(
         authorities: cluster.authorities,

@@ -17,22 +17,22 @@ import Foundation
 @Suite(.needsPackages) struct AlgorithmTests {
   @Test(arguments: KeyAlgorithm.allCases)
   func `OpenSSL and cfssl read the requested fields`(_ algorithm: KeyAlgorithm) async throws {
-    let folder = try Scratch()
+    let directory = try Scratch()
     let cluster = ClusterSpec.sample(
       pki: PKISpec(algorithm: algorithm),
       extraSANs: ["203.0.113.7"]
     )
-    let bundle = try await PKIStore(directory: folder.store).ensure(cluster: cluster).bundle
-    try folder.unpack(bundle)
+    let bundle = try await PKIStore(directory: directory.store).ensure(cluster: cluster).bundle
+    try directory.unpack(bundle)
     for request in PKIProfile.leaves(for: cluster) {
-      try await verify(request, folder)
-      let text = try await x509Text("\(request.name)", folder)
+      try await verify(request, directory)
+      let text = try await x509Text("\(request.name)", directory)
       check(text, request, algorithm)
-      try await cfssl(request, folder)
-      try await keyBelongs(request, folder)
+      try await cfssl(request, directory)
+      try await keyBelongs(request, directory)
     }
     for name in AuthorityName.allCases {
-      let text = try await x509Text("\(name.rawValue)-ca", folder)
+      let text = try await x509Text("\(name.rawValue)-ca", directory)
       #expect(text.contains("Basic Constraints: critical\nCA:TRUE, pathlen:0\n"))
       #expect(
         text.contains("Key Usage: critical\nDigital Signature, Certificate Sign, CRL Sign\n")
@@ -40,10 +40,10 @@ import Foundation
       #expect(text.contains("X509v3 Subject Key Identifier:"))
       #expect(text.contains(algorithm.openSSLName))
     }
-    try await serviceAccount(bundle, folder)
+    try await serviceAccount(bundle, directory)
   }
 
-  private func verify(_ request: LeafRequest, _ folder: Scratch) async throws {
+  private func verify(_ request: LeafRequest, _ directory: Scratch) async throws {
     for purpose in request.usages.map({ "ssl\($0.rawValue)" }) {
       try await tool(
         "openssl",
@@ -52,8 +52,8 @@ import Foundation
         "-purpose",
         purpose,
         "-CAfile",
-        "\(folder.path)/\(request.authority.rawValue)-ca.crt",
-        "\(folder.path)/\(request.name).crt"
+        "\(directory.path)/\(request.authority.rawValue)-ca.crt",
+        "\(directory.path)/\(request.name).crt"
       )
     }
     for name in request.names {
@@ -64,15 +64,15 @@ import Foundation
         option,
         name.description,
         "-CAfile",
-        "\(folder.path)/\(request.authority.rawValue)-ca.crt",
-        "\(folder.path)/\(request.name).crt"
+        "\(directory.path)/\(request.authority.rawValue)-ca.crt",
+        "\(directory.path)/\(request.name).crt"
       )
     }
   }
 
   /// Returns the text form without indentation.
-  private func x509Text(_ name: String, _ folder: Scratch) async throws -> String {
-    try await tool("openssl", "x509", "-noout", "-text", "-in", "\(folder.path)/\(name).crt")
+  private func x509Text(_ name: String, _ directory: Scratch) async throws -> String {
+    try await tool("openssl", "x509", "-noout", "-text", "-in", "\(directory.path)/\(name).crt")
       .split(separator: "\n")
       .map { line in
         String(line.drop { $0 == " " }.reversed().drop { $0 == " " }.reversed())
@@ -100,8 +100,8 @@ import Foundation
     #expect(text.contains(names))
   }
 
-  private func cfssl(_ request: LeafRequest, _ folder: Scratch) async throws {
-    let path = "\(folder.path)/\(request.name).crt"
+  private func cfssl(_ request: LeafRequest, _ directory: Scratch) async throws {
+    let path = "\(directory.path)/\(request.name).crt"
     let json = try await tool("cfssl", "certinfo", "-cert", path)
     let decoder = JSONDecoder()
     decoder.keyDecodingStrategy = .convertFromSnakeCase
@@ -112,17 +112,19 @@ import Foundation
     #expect(!info.authorityKeyId.isEmpty)
   }
 
-  private func keyBelongs(_ request: LeafRequest, _ folder: Scratch) async throws {
-    let path = "\(folder.path)/\(request.name)"
-    #expect(try folder.text(of: "\(request.name).key").hasPrefix("-----BEGIN PRIVATE KEY-----\n"))
+  private func keyBelongs(_ request: LeafRequest, _ directory: Scratch) async throws {
+    let path = "\(directory.path)/\(request.name)"
+    #expect(
+      try directory.text(of: "\(request.name).key").hasPrefix("-----BEGIN PRIVATE KEY-----\n")
+    )
     let key = try await tool("openssl", "pkey", "-in", "\(path).key", "-pubout")
     let certificate = try await tool("openssl", "x509", "-in", "\(path).crt", "-noout", "-pubkey")
     #expect(key == certificate)
   }
 
-  private func serviceAccount(_ bundle: PKIBundle, _ folder: Scratch) async throws {
-    try folder.write(bundle.serviceAccountKey.revealText(), to: "sa.key")
-    let key = try await tool("openssl", "pkey", "-in", "\(folder.path)/sa.key", "-pubout")
+  private func serviceAccount(_ bundle: PKIBundle, _ directory: Scratch) async throws {
+    try directory.write(bundle.serviceAccountKey.revealText(), to: "sa.key")
+    let key = try await tool("openssl", "pkey", "-in", "\(directory.path)/sa.key", "-pubout")
     #expect(key == bundle.serviceAccountPublicKey)
   }
 }

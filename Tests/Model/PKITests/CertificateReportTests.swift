@@ -19,8 +19,8 @@ struct CertificateReportTests {
 
   init() async throws {
     requests = PKIProfile.leaves(for: cluster)
-    let folder = try Scratch()
-    bundle = try await PKIStore(directory: folder.store, issuance: .at(newYear))
+    let directory = try Scratch()
+    bundle = try await PKIStore(directory: directory.store, issuance: .at(newYear))
       .draft(cluster: cluster).bundle
   }
 
@@ -59,8 +59,8 @@ struct CertificateReportTests {
   }
 
   @Test func `another CA of the same name is detected`() async throws {
-    let folder = try Scratch()
-    let other = try await PKIStore(directory: folder.store, issuance: .at(newYear))
+    let directory = try Scratch()
+    let other = try await PKIStore(directory: directory.store, issuance: .at(newYear))
       .draft(cluster: cluster).bundle
     var mixed = bundle
     mixed.authorities[.etcd] = other.authorities[.etcd]
@@ -96,17 +96,17 @@ struct CertificateReportTests {
   }
 
   @Test func `leaves expire with their CA at the latest`() async throws {
-    let folder = try Scratch()
+    let directory = try Scratch()
     let short = ClusterSpec.sample(pki: PKISpec(authorityHours: 48, leafHours: 8760))
-    let bundle = try await PKIStore(directory: folder.store, issuance: .at(newYear))
+    let bundle = try await PKIStore(directory: directory.store, issuance: .at(newYear))
       .draft(cluster: short).bundle
     let report = try CertificateReport(bundle, requests: requests, now: newYear)
     #expect(report.rows.allSatisfy { $0.daysLeft == 2 })
   }
 
   @Test func `serial numbers are 16 random octets, positive`() async throws {
-    let folder = try Scratch()
-    let bundle = try await PKIStore(directory: folder.store).draft(cluster: cluster)
+    let directory = try Scratch()
+    let bundle = try await PKIStore(directory: directory.store).draft(cluster: cluster)
       .bundle
     let serials = try CertificateReport(bundle, requests: requests, now: Date()).rows
       .map(\.facts.serial)

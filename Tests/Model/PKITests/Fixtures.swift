@@ -18,7 +18,7 @@ import Foundation
 let newYear = Date(timeIntervalSince1970: 1_767_225_600)
 
 /// The directory of `KUBEWRIGHT_PROGRAMS`: with kubeadm and kubectl.
-let programs = getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) }
+let binaries = getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) }
 
 extension Issuance {
   /// A clock that always shows `date`, and equal serial numbers.

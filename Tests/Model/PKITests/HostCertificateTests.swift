@@ -14,13 +14,13 @@ import Foundation
 
 /// Certificates that users made for their hosts, here with OpenSSL.
 @Suite(.needsPackages) struct HostCertificateTests {
-  let folder: Scratch
+  let directory: Scratch
 
   /// Makes certificates for `rack-1` and `rack-2`, valid for 30 days.
   init() async throws {
-    folder = try Scratch()
+    directory = try Scratch()
     for (host, key) in [("rack-1", ["ec", "ec_paramgen_curve:P-256"]), ("rack-2", ["rsa"])] {
-      let path = "\(folder.path)/\(host)"
+      let path = "\(directory.path)/\(host)"
       let made = try await Command.run(
         ["openssl", "req", "-x509", "-nodes", "-days", "30", "-subj", "/CN=\(host)"]
           + ["-keyout", "\(path).key", "-out", "\(path).crt", "-newkey", key[0]]
@@ -33,14 +33,14 @@ import Foundation
   private func read(_ host: String, days: Double = 0) throws -> HostCertificate {
     try HostCertificate(
       of: host,
-      in: folder.path,
+      in: directory.path,
       now: Date().addingTimeInterval(60 + days * 86400)
     )
   }
 
   @Test(arguments: ["rack-1", "rack-2"])
   func aPairIsRead(_ host: String) throws {
-    let (found, text) = (try read(host), try folder.text(of: "\(host).crt"))
+    let (found, text) = (try read(host), try directory.text(of: "\(host).crt"))
     #expect(found.credential.certificate == text)
     #expect(found.credential.key?.revealText().hasPrefix("-----BEGIN PRIVATE KEY-----\n") == true)
     #expect(found.warning == nil)
@@ -56,16 +56,18 @@ import Foundation
   }
 
   @Test func faultsAreNamedWithoutTheKey() throws {
-    let (certificate, key) = (try folder.text(of: "rack-1.crt"), try folder.text(of: "rack-1.key"))
+    let (certificate, key) = (
+      try directory.text(of: "rack-1.crt"), try directory.text(of: "rack-1.key")
+    )
     let faults = [
       ("none", "", "", "none.crt is missing"), ("half", certificate, "", "half.key is missing"),
       ("chain", certificate + certificate, key, "chain.crt is not one certificate"),
       ("odd", certificate, certificate, "odd.key is not one unencrypted private key"),
-      ("other", try folder.text(of: "rack-2.crt"), key, "other.crt belongs to another key"),
+      ("other", try directory.text(of: "rack-2.crt"), key, "other.crt belongs to another key"),
     ]
     for (name, certificate, key, says) in faults {
-      if !certificate.isEmpty { try folder.write(certificate, to: "\(name).crt") }
-      if !key.isEmpty { try folder.write(key, to: "\(name).key") }
+      if !certificate.isEmpty { try directory.write(certificate, to: "\(name).crt") }
+      if !key.isEmpty { try directory.write(key, to: "\(name).key") }
       let failure = try #require(throws: Failure.self) { try read(name) }
       #expect(failure.what.contains(says), "\(failure)")
       #expect(!failure.description.contains("PRIVATE KEY") && failure.remedy != nil)

@@ -14,21 +14,21 @@ import Foundation
 
 /// The store after an interrupted run, with missing and temporary files, and with damaged files.
 struct InterruptionTests {
-  let folder: Scratch
+  let directory: Scratch
   let store: PKIStore
   let cluster = ClusterSpec.sample([
     ("one", [.etcd, .controlPlane, .worker]), ("two", [.etcd, .worker]),
   ])
 
   init() throws {
-    folder = try Scratch()
-    store = PKIStore(directory: folder.store, issuance: .at(newYear))
+    directory = try Scratch()
+    store = PKIStore(directory: directory.store, issuance: .at(newYear))
   }
 
   /// A key is written before its certificate, so without the key there is no certificate.
   @Test(arguments: 0..<10) func `the next run keeps the existing files`(_ seed: Int) async throws {
     _ = try await store.ensure(cluster: cluster)
-    let whole = try folder.storedFiles()
+    let whole = try directory.storedFiles()
     var chance = SeededGenerator(seed: UInt64(seed))
     var lost: Set<String> = []
     for name in whole.keys.sorted() where Int.random(in: 0..<3, using: &chance) == 0 {
@@ -39,9 +39,9 @@ struct InterruptionTests {
         lost.insert("certs/" + name.dropFirst(5).dropLast(4) + ".crt")
       }
     }
-    for name in lost { try folder.remove("pki/\(name)") }
+    for name in lost { try directory.remove("pki/\(name)") }
     let outcome = try await store.ensure(cluster: cluster)
-    let after = try folder.storedFiles()
+    let after = try directory.storedFiles()
     #expect(Set(after.keys) == Set(whole.keys))
     // A CA's new certificate has the old key and name, so its leaves stay valid.
     for (name, content) in whole where !lost.contains(name) {
@@ -59,24 +59,24 @@ struct InterruptionTests {
 
   @Test func `interrupted between a CA's key and certificate`() async throws {
     _ = try await store.ensure(cluster: cluster)
-    let key = try folder.text(of: "pki/authorities/cluster.key")
-    try folder.remove("pki/authorities/cluster.crt")
+    let key = try directory.text(of: "pki/authorities/cluster.key")
+    try directory.remove("pki/authorities/cluster.crt")
     let outcome = try await store.ensure(cluster: cluster)
     #expect(outcome.changes == [.certifiedAuthority(.cluster)])
-    #expect(try folder.text(of: "pki/authorities/cluster.key") == key)
+    #expect(try directory.text(of: "pki/authorities/cluster.key") == key)
   }
 
   @Test func `incomplete temporary files are removed`() async throws {
     _ = try await store.ensure(cluster: cluster)
-    let whole = try folder.storedFiles()
+    let whole = try directory.storedFiles()
     for name in ["authorities/.cluster.key.tmp", "keys/.admin.key.tmp", "certs/.x.crt.tmp"] {
-      try folder.write("-----BEGIN PRIV", to: "pki/\(name)")
+      try directory.write("-----BEGIN PRIV", to: "pki/\(name)")
     }
-    try folder.remove("pki/keys/admin.key")
-    try folder.remove("pki/certs/admin.crt")
+    try directory.remove("pki/keys/admin.key")
+    try directory.remove("pki/certs/admin.crt")
     let outcome = try await store.ensure(cluster: cluster)
     #expect(outcome.changes == [.newLeaf(.admin, .cluster)])
-    #expect(try Set(folder.storedFiles().keys) == Set(whole.keys))
+    #expect(try Set(directory.storedFiles().keys) == Set(whole.keys))
   }
 
   @Test(
@@ -91,10 +91,10 @@ struct InterruptionTests {
     _ length: Int
   ) async throws {
     _ = try await store.ensure(cluster: cluster)
-    let content = try folder.text(of: "pki/\(name)")
+    let content = try directory.text(of: "pki/\(name)")
     let cut = String(content.prefix(min(length, content.count / 2)))
-    try folder.write(cut, to: "pki/\(name)")
-    let before = try folder.storedFiles()
+    try directory.write(cut, to: "pki/\(name)")
+    let before = try directory.storedFiles()
     let store = store
     let cluster = cluster
     let attempts: [() async throws -> Void] = [
@@ -105,25 +105,25 @@ struct InterruptionTests {
     for attempt in attempts {
       let failure = try await failure(attempt)
       #expect(failure.kind == .state)
-      #expect(failure.what == "\(folder.store)/\(name) is damaged")
+      #expect(failure.what == "\(directory.store)/\(name) is damaged")
       for line in content.split(separator: "\n") where line.count > 30 {
         #expect(!failure.description.contains(line.prefix(20)))
       }
     }
-    #expect(try folder.storedFiles() == before)
+    #expect(try directory.storedFiles() == before)
   }
 
   @Test func `a lost CA key is not replaced`() async throws {
     _ = try await store.ensure(cluster: cluster)
-    try folder.remove("pki/authorities/cluster.key")
-    let files = try folder.storedFiles()
+    try directory.remove("pki/authorities/cluster.key")
+    let files = try directory.storedFiles()
     #expect(try await store.ensure(cluster: cluster).changes == [])
-    #expect(try folder.storedFiles() == files)
+    #expect(try directory.storedFiles() == files)
   }
 
   @Test func `a leaf without a key gets a new key and certificate`() async throws {
     _ = try await store.ensure(cluster: cluster)
-    try folder.remove("pki/keys/admin.key")
+    try directory.remove("pki/keys/admin.key")
     let changes = try await store.ensure(cluster: cluster).changes
     #expect(
       changes.map(\.description) == [
@@ -134,8 +134,8 @@ struct InterruptionTests {
 
   @Test func `a leaf with the key of another leaf is issued again`() async throws {
     let before = try await store.ensure(cluster: cluster).bundle
-    try folder.write(
-      try folder.text(of: "pki/keys/etcd-healthcheck-client.key"),
+    try directory.write(
+      try directory.text(of: "pki/keys/etcd-healthcheck-client.key"),
       to: "pki/keys/admin.key"
     )
     let failure = try await failure { _ = try await store.load(cluster: cluster) }
@@ -147,12 +147,12 @@ struct InterruptionTests {
 
   @Test func `pipes and huge files are rejected`() async throws {
     _ = try await store.ensure(cluster: cluster)
-    try folder.remove("pki/keys/admin.key")
-    try await tool("mkfifo", "\(folder.store)/keys/admin.key")
+    try directory.remove("pki/keys/admin.key")
+    try await tool("mkfifo", "\(directory.store)/keys/admin.key")
     let pipe = try await failure { _ = try await store.load(cluster: cluster) }
     #expect(pipe.why == "it is not a regular file")
-    try folder.remove("pki/keys/admin.key")
-    try folder.write(String(repeating: "x", count: 70_000), to: "pki/keys/admin.key")
+    try directory.remove("pki/keys/admin.key")
+    try directory.write(String(repeating: "x", count: 70_000), to: "pki/keys/admin.key")
     let huge = try await failure { _ = try await store.load(cluster: cluster) }
     #expect(huge.why == "it is larger than 65536 bytes")
   }

@@ -16,18 +16,18 @@ private struct Difference: Hashable {
 
 /// Compares our certificates with kubeadm's, field by field.
 struct KubeadmComparisonTests {
-  @Test(.enabled(if: programs != nil, "KUBEWRIGHT_PROGRAMS names no directory with kubeadm"))
+  @Test(.enabled(if: binaries != nil, "KUBEWRIGHT_PROGRAMS names no directory with kubeadm"))
   func `certificates equal kubeadm's except for deliberate differences`() async throws {
-    let folder = try Scratch()
+    let directory = try Scratch()
     let cluster = ClusterSpec.sample(pki: PKISpec(algorithm: .rsa2048))
-    try await runKubeadm(cluster, folder)
-    let bundle = try await PKIStore(directory: folder.store).draft(cluster: cluster).bundle
-    try folder.unpack(bundle)
+    try await runKubeadm(cluster, directory)
+    let bundle = try await PKIStore(directory: directory.store).draft(cluster: cluster).bundle
+    try directory.unpack(bundle)
 
     var found: Set<Difference> = []
     for (kubeadm, ours) in Self.pairs {
-      let theirs = try await fields("kubeadm/\(kubeadm)", folder)
-      let own = try await fields(ours, folder)
+      let theirs = try await fields("kubeadm/\(kubeadm)", directory)
+      let own = try await fields(ours, directory)
       #expect(theirs.keys.contains("subject"))
       for field in Set(theirs.keys).union(own.keys) where theirs[field] != own[field] {
         found.insert(
@@ -39,7 +39,7 @@ struct KubeadmComparisonTests {
     #expect(Self.deliberate.subtracting(found) == [])
     // The public keys have the same format.
     #expect(
-      try folder.text(of: "kubeadm/sa.pub").hasPrefix("-----BEGIN PUBLIC KEY-----\n")
+      try directory.text(of: "kubeadm/sa.pub").hasPrefix("-----BEGIN PUBLIC KEY-----\n")
         && bundle.serviceAccountPublicKey.hasPrefix("-----BEGIN PUBLIC KEY-----\n")
     )
   }
@@ -108,8 +108,8 @@ struct KubeadmComparisonTests {
     return all
   }()
 
-  private func runKubeadm(_ cluster: ClusterSpec, _ folder: Scratch) async throws {
-    try folder.write(
+  private func runKubeadm(_ cluster: ClusterSpec, _ directory: Scratch) async throws {
+    try directory.write(
       """
       apiVersion: kubeadm.k8s.io/v1beta2
       kind: InitConfiguration
@@ -119,7 +119,7 @@ struct KubeadmComparisonTests {
       apiVersion: kubeadm.k8s.io/v1beta2
       kind: ClusterConfiguration
       kubernetesVersion: \(cluster.kubernetes.version)
-      certificatesDir: \(folder.path)/kubeadm
+      certificatesDir: \(directory.path)/kubeadm
       controlPlaneEndpoint: \(cluster.apiAddress)
       networking: {serviceSubnet: \(cluster.network.serviceCIDR)}
 
@@ -128,22 +128,22 @@ struct KubeadmComparisonTests {
     )
     try await tool(
       "env",
-      "\(programs ?? "")/kubeadm",
+      "\(binaries ?? "")/kubeadm",
       "init",
       "phase",
       "certs",
       "all",
       "--config",
-      "\(folder.path)/kubeadm.yaml"
+      "\(directory.path)/kubeadm.yaml"
     )
   }
 
   /// Returns the fields of a certificate that do not depend on time or random numbers.
   private func fields(
     _ name: String,
-    _ folder: Scratch
+    _ directory: Scratch
   ) async throws -> [String: String] {
-    let path = "\(folder.path)/\(name).crt"
+    let path = "\(directory.path)/\(name).crt"
     let text = try await tool(
       "openssl",
       "x509",

@@ -44,10 +44,10 @@ import Foundation
     #expect(plain(credential.user["client-key-data"]) == "KEY\n")
   }
 
-  @Test(.enabled(if: programs != nil, "KUBEWRIGHT_PROGRAMS names no directory with kubectl"))
+  @Test(.enabled(if: binaries != nil, "KUBEWRIGHT_PROGRAMS names no directory with kubectl"))
   func `kubectl accepts it`() async throws {
-    let folder = try Scratch()
-    let bundle = try await PKIStore(directory: folder.store).draft(cluster: .sample()).bundle
+    let directory = try Scratch()
+    let bundle = try await PKIStore(directory: directory.store).draft(cluster: .sample()).bundle
     let text = Kubeconfig.render(
       cluster: "sample",
       server: "https://10.0.0.1:6443",
@@ -55,13 +55,13 @@ import Foundation
       user: "kubernetes-admin",
       credential: try #require(bundle.leaves[.admin])
     )
-    try folder.write(text.revealText(), to: "admin.conf")
-    let kubectl = "\(programs ?? "")/kubectl"
+    try directory.write(text.revealText(), to: "admin.conf")
+    let kubectl = "\(binaries ?? "")/kubectl"
     let template = "{.current-context} {.clusters[0].cluster.server} {.users[0].name}"
     let seen = try await tool(
       "env",
       kubectl,
-      "--kubeconfig=\(folder.path)/admin.conf",
+      "--kubeconfig=\(directory.path)/admin.conf",
       "config",
       "view",
       "--output=jsonpath=\(template)"

@@ -19,8 +19,8 @@ struct LifetimeTests {
   func onlyTheAdminStaysShort(leaf: Int, host: Int?, adminDays: Int, hostDays: Int) async throws {
     var cluster = ClusterSpec.sample(pki: PKISpec(leafHours: leaf))
     (cluster.pki.hostHours, cluster.addons.metrics) = (host, .metricsServer)
-    let folder = try Scratch()
-    let bundle = try await PKIStore(directory: folder.store, issuance: .at(newYear))
+    let directory = try Scratch()
+    let bundle = try await PKIStore(directory: directory.store, issuance: .at(newYear))
       .draft(cluster: cluster).bundle
     #expect(bundle.leaves.count == 13)
     for (name, credential) in bundle.leaves {
@@ -35,10 +35,10 @@ struct LifetimeTests {
   ])
   func anotherLifetimeCountsAtOnce(old: Int, new: Int, isIssued: Bool) async throws {
     var cluster = ClusterSpec.sample()
-    let folder = try Scratch()
+    let directory = try Scratch()
     func leaves(_ hours: Int, day: Double) async throws -> [LeafName: Credential] {
       cluster.pki.hostHours = hours
-      return try await PKIStore(directory: folder.store, issuance: .at(newYear + day * 86_400))
+      return try await PKIStore(directory: directory.store, issuance: .at(newYear + day * 86_400))
         .ensure(cluster: cluster).bundle.leaves
     }
     _ = try await leaves(24, day: 0)
@@ -55,16 +55,16 @@ struct LifetimeTests {
   func aLoginRenewsOnlyTheAdmin(days: Double, hasKey: Bool, isRenewed: Bool) async throws {
     var cluster = ClusterSpec.sample()
     cluster.pki.hostHours = 43_800
-    let folder = try Scratch()
-    let old = try await PKIStore(directory: folder.store, issuance: .at(Date() - days * 86_400))
+    let directory = try Scratch()
+    let old = try await PKIStore(directory: directory.store, issuance: .at(Date() - days * 86_400))
       .ensure(cluster: cluster).bundle.leaves
-    if !hasKey { try folder.remove("pki/authorities/cluster.key") }
-    let files = try folder.storedFiles()
-    let new = try await PKIStore(directory: folder.store).loadForLogin(cluster: cluster).bundle
+    if !hasKey { try directory.remove("pki/authorities/cluster.key") }
+    let files = try directory.storedFiles()
+    let new = try await PKIStore(directory: directory.store).loadForLogin(cluster: cluster).bundle
       .leaves
     let changed: [LeafName] = old.keys.filter { old[$0] != new[$0] }
     #expect(changed == (isRenewed ? [.admin] : []))
     #expect(new[.admin]?.hasExpired == !hasKey)
-    #expect(try folder.storedFiles() == files)
+    #expect(try directory.storedFiles() == files)
   }
 }

@@ -13,22 +13,22 @@ import Foundation
 #endif
 
 @Suite struct LostAuthorityTests {
-  private let folder: Scratch
+  private let directory: Scratch
   private let lost: PKIBundle
   private let server = LeafName.apiServer(host: "one")
 
   init() async throws {
-    folder = try Scratch()
-    lost = try await PKIStore(directory: folder.path + "/lost", issuance: .at(newYear))
+    directory = try Scratch()
+    lost = try await PKIStore(directory: directory.path + "/lost", issuance: .at(newYear))
       .ensure(cluster: .sample()).bundle
   }
 
   private func takeOver(_ leaf: Credential?, days: Double = 1, others: [String] = []) throws
     -> PKIStore
   {
-    let store = PKIStore(directory: folder.store, issuance: .at(newYear + days * 86_400))
+    let store = PKIStore(directory: directory.store, issuance: .at(newYear + days * 86_400))
     try store.takeOver(
-      SurvivingKeys(
+      RecoveredKeys(
         owner: lost.owner,
         authorities: lost.authorities.mapValues { [$0.certificate] },
         tokenKey: lost.serviceAccountKey,
@@ -41,21 +41,21 @@ import Foundation
   }
 
   @Test func newAuthoritiesTakeOverInThreeSteps() async throws {
-    let former = lost.authority(.cluster)
+    let previous = lost.authority(.cluster)
     let trusting = try await takeOver(lost.leaves[server]).ensure(cluster: .sample()).bundle
     let new = try #require(trusting.authorities[.cluster]).certificate
-    #expect(trusting.authority(.cluster) == new + former && trusting.owner == lost.owner)
+    #expect(trusting.authority(.cluster) == new + previous && trusting.owner == lost.owner)
     #expect(trusting.leaves[server] == lost.leaves[server])
     #expect(trusting.servesOldPods(on: ["one"], of: .sample()))
     #expect(trusting.encryptionKeys == lost.encryptionKeys && trusting.tokenKeys == lost.tokenKeys)
-    #expect(try folder.mode("pki/keys/borrowed.apiserver@one.key") == 0o600)
+    #expect(try directory.mode("pki/keys/borrowed.apiserver@one.key") == 0o600)
     let store = try takeOver(lost.leaves[server])
     #expect(try await store.ensure(cluster: .sample()).bundle == trusting)
 
     try store.removeBorrowedLeaves()
     let signing = try await store.ensure(cluster: .sample()).bundle
     #expect(signing.leaves[server]?.key != lost.leaves[server]?.key)
-    #expect(signing.authority(.cluster) == new + former)
+    #expect(signing.authority(.cluster) == new + previous)
 
     try store.distrustLostAuthorities()
     let done = try await store.ensure(cluster: .sample()).bundle
@@ -65,10 +65,12 @@ import Foundation
   }
 
   @Test func tokensOfAnInterruptedRotationStayValidUntilTheNext() async throws {
-    let former = try await PKIStore(directory: folder.path + "/other", issuance: .at(newYear))
+    let previous = try await PKIStore(directory: directory.path + "/other", issuance: .at(newYear))
       .ensure(cluster: .sample()).bundle.tokenKeys
-    let store = try takeOver(lost.leaves[server], others: former + ["damaged"])
-    #expect(try await store.ensure(cluster: .sample()).bundle.tokenKeys == lost.tokenKeys + former)
+    let store = try takeOver(lost.leaves[server], others: previous + ["damaged"])
+    #expect(
+      try await store.ensure(cluster: .sample()).bundle.tokenKeys == lost.tokenKeys + previous
+    )
     #expect(try store.tokenKeyRotation() == .none)
     try store.removeOldTokenKey()
     #expect(try store.tokenKeys() == lost.tokenKeys)
@@ -76,7 +78,7 @@ import Foundation
 
   @Test(arguments: [(1.0, false), (400, false), (4000, true)])
   func anAuthorityExpiresByTheClockOfTheStore(days: Double, expired: Bool) {
-    let store = PKIStore(directory: folder.store, issuance: .at(newYear + days * 86_400))
+    let store = PKIStore(directory: directory.store, issuance: .at(newYear + days * 86_400))
     #expect(store.hasExpired(authority: lost.authority(.cluster)) == expired)
     #expect(!store.hasExpired(authority: "damaged"))
   }
@@ -88,7 +90,7 @@ import Foundation
     if flaw == .otherKey { leaf?.key = lost.serviceAccountKey }
     if flaw == .damaged { leaf?.certificate = "text" }
     if flaw == .foreign {
-      leaf = try await PKIStore(directory: folder.path + "/other", issuance: .at(newYear))
+      leaf = try await PKIStore(directory: directory.path + "/other", issuance: .at(newYear))
         .ensure(cluster: .sample()).bundle.leaves[server]
     }
     let days: Double = flaw == .expired ? 400 : flaw == .expiredAuthority ? 4000 : 1

@@ -14,57 +14,57 @@ import Foundation
 #endif
 
 struct PKIStoreTests {
-  let folder: Scratch
+  let directory: Scratch
   let store: PKIStore
 
   init() throws {
-    folder = try Scratch()
-    store = PKIStore(directory: folder.store, issuance: .at(newYear))
+    directory = try Scratch()
+    store = PKIStore(directory: directory.store, issuance: .at(newYear))
   }
 
   @Test func `a second run changes nothing`() async throws {
     let first = try await store.ensure(cluster: .sample())
     // Three CAs, the service account's key, an encryption key, 12 leaves.
     #expect(first.changes.count == 17)
-    let files = try folder.storedFiles()
+    let files = try directory.storedFiles()
     let second = try await store.ensure(cluster: .sample())
     #expect(second.changes == [])
     #expect(second.bundle == first.bundle)
-    #expect(try folder.storedFiles() == files)
+    #expect(try directory.storedFiles() == files)
   }
 
   @Test func `load returns what ensure created`() async throws {
     let made = try await store.ensure(cluster: .sample())
-    let files = try folder.storedFiles()
+    let files = try directory.storedFiles()
     let loaded = try await store.load(cluster: .sample())
     #expect(loaded.bundle == made.bundle)
     #expect(loaded.changes == [])
-    #expect(try folder.storedFiles() == files)
+    #expect(try directory.storedFiles() == files)
   }
 
   @Test func `load creates nothing`() async throws {
     let failure = try await failure { _ = try await store.load(cluster: .sample()) }
     #expect(failure.kind == .state)
     #expect(failure.remedy?.contains("kubewright state recover") == true)
-    #expect(!folder.exists("pki"))
+    #expect(!directory.exists("pki"))
 
     _ = try await store.ensure(cluster: .sample())
-    try folder.remove("pki/keys/admin.key")
-    try folder.remove("pki/certs/admin.crt")
+    try directory.remove("pki/keys/admin.key")
+    try directory.remove("pki/certs/admin.crt")
     let loaded = try await store.load(cluster: .sample())
     #expect(loaded.bundle.leaves[.admin] == nil)
-    #expect(!folder.exists("pki/keys/admin.key"))
+    #expect(!directory.exists("pki/keys/admin.key"))
   }
 
   @Test func `a dry run reports the same changes and writes nothing`() async throws {
     let dry = try await store.draft(cluster: .sample())
-    #expect(!folder.exists("pki"))
+    #expect(!directory.exists("pki"))
     let wet = try await store.ensure(cluster: .sample())
     #expect(dry.changes == wet.changes)
     #expect(Set(dry.bundle.leaves.keys) == Set(wet.bundle.leaves.keys))
     #expect(dry.bundle.leaves.values.allSatisfy { $0.key != nil && !$0.certificate.isEmpty })
 
-    let files = try folder.storedFiles()
+    let files = try directory.storedFiles()
     let grown = ClusterSpec.sample([
       ("one", [.etcd, .controlPlane, .worker]), ("two", [.worker]),
     ])
@@ -76,10 +76,10 @@ struct PKIStoreTests {
       ]
     )
     #expect(more.bundle.leaves[.admin] == wet.bundle.leaves[.admin])
-    #expect(try folder.storedFiles() == files)
+    #expect(try directory.storedFiles() == files)
   }
 
-  @Test func `only the owner can read folders and keys`() async {
+  @Test func `only the owner can read directories and keys`() async {
     // In a child process, because all tests share the mask.
     await #expect(processExitsWith: .success) {
       umask(0)
@@ -90,17 +90,20 @@ struct PKIStoreTests {
   func expectPrivateModes() async throws {
     _ = try await store.ensure(cluster: .sample())
     for name in ["", "/authorities", "/keys", "/certs", "/csr", "/encryption"] {
-      #expect(try folder.mode("pki\(name)") == 0o700, "\(name)")
+      #expect(try directory.mode("pki\(name)") == 0o700, "\(name)")
     }
-    for name in try folder.storedFiles().keys {
-      #expect(try folder.mode("pki/\(name)") == (name.hasSuffix(".key") ? 0o600 : 0o644), "\(name)")
+    for name in try directory.storedFiles().keys {
+      #expect(
+        try directory.mode("pki/\(name)") == (name.hasSuffix(".key") ? 0o600 : 0o644),
+        "\(name)"
+      )
     }
     // As after a copy that lost the modes.
-    chmod("\(folder.store)/keys/admin.key", 0o644)
-    chmod(folder.store, 0o755)
+    chmod("\(directory.store)/keys/admin.key", 0o644)
+    chmod(directory.store, 0o755)
     #expect(try await store.ensure(cluster: .sample()).changes == [])
-    #expect(try folder.mode("pki/keys/admin.key") == 0o600)
-    #expect(try folder.mode("pki") == 0o700)
+    #expect(try directory.mode("pki/keys/admin.key") == 0o600)
+    #expect(try directory.mode("pki") == 0o700)
   }
 
   @Test func `a changed name reissues only that leaf and keeps its key`() async throws {
@@ -121,11 +124,11 @@ struct PKIStoreTests {
     #expect(try await store.ensure(cluster: .sample()).changes == [])
   }
 
-  @Test func `API servers keep the name of a former endpoint until their renewal`() async throws {
+  @Test func `API servers keep the name of a previous endpoint until their renewal`() async throws {
     let leaf = LeafName.apiServer(host: "one")
     func names(hours: Double, _ endpoint: String) async throws -> [String] {
       let later = newYear.addingTimeInterval(hours * 3600)
-      let store = PKIStore(directory: folder.store, issuance: .at(later))
+      let store = PKIStore(directory: directory.store, issuance: .at(later))
       let made = try await store.ensure(cluster: .sample(endpoint: endpoint)).bundle.leaves[leaf]
       let facts = try #require(CertificateFacts(pem: Array((made?.certificate ?? "").utf8)))
       return facts.names.filter { $0.hasSuffix(".example.org") }.sorted()
@@ -152,7 +155,7 @@ struct PKIStoreTests {
     let before = try await store.ensure(cluster: .sample()).bundle
     func outcome(hours: Double) async throws -> PKIOutcome {
       let later = newYear.addingTimeInterval(hours * 3600)
-      return try await PKIStore(directory: folder.store, issuance: .at(later))
+      return try await PKIStore(directory: directory.store, issuance: .at(later))
         .ensure(cluster: .sample())
     }
     #expect(try await outcome(hours: 5839).changes == [])
@@ -171,9 +174,9 @@ struct PKIStoreTests {
 
   @Test func `an expired CA ends the run`() async throws {
     _ = try await store.ensure(cluster: .sample())
-    let files = try folder.storedFiles()
+    let files = try directory.storedFiles()
     let later = PKIStore(
-      directory: folder.store,
+      directory: directory.store,
       issuance: .at(newYear.addingTimeInterval(87600 * 3600))
     )
     let failure = try await failure {
@@ -181,7 +184,7 @@ struct PKIStoreTests {
     }
     #expect(failure.kind == .state)
     #expect(failure.description.contains("it expired on 2035-12-30T00:00:00Z"))
-    #expect(try folder.storedFiles() == files)
+    #expect(try directory.storedFiles() == files)
   }
 
   @Test func `a changed algorithm applies only to new keys`() async throws {
@@ -197,7 +200,9 @@ struct PKIStoreTests {
     #expect(Data(base64Encoded: first.secret.revealText())?.count == 32)
 
     let newer = Data(repeating: 7, count: 32).base64EncodedString()
-    for number in [2, 10] { try folder.write("\(newer)\n", to: "pki/encryption/key\(number).key") }
+    for number in [2, 10] {
+      try directory.write("\(newer)\n", to: "pki/encryption/key\(number).key")
+    }
     var plain = ClusterSpec.sample()
     plain.secretsEncryption = SecretsEncryptionSpec(provider: .identity)
     let kept = try await store.ensure(cluster: plain).bundle.encryptionKeys
@@ -218,8 +223,8 @@ struct PKIStoreTests {
     #expect(failure.what == "cannot create the certificate apiserver@one")
   }
 
-  @Test func `a folder that cannot be created is a failure`() async throws {
-    try folder.write("a file", to: "pki")
+  @Test func `a directory that cannot be created is a failure`() async throws {
+    try directory.write("a file", to: "pki")
     let failure = try await failure {
       _ = try await store.ensure(cluster: .sample())
     }

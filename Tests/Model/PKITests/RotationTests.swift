@@ -13,12 +13,12 @@ import Foundation
 #endif
 
 @Suite("Replacing CAs and keys") struct RotationTests {
-  let folder: Scratch
+  let directory: Scratch
   let store: PKIStore
 
   init() throws {
-    folder = try Scratch()
-    store = PKIStore(directory: folder.store, issuance: .at(newYear))
+    directory = try Scratch()
+    store = PKIStore(directory: directory.store, issuance: .at(newYear))
   }
 
   private static func certificates(in text: String) -> Int {
@@ -68,7 +68,7 @@ import Foundation
   @Test func `expired CAs are replaced together, and nothing trusts them`() async throws {
     let first = try await store.ensure(cluster: .sample()).bundle
     let later = PKIStore(
-      directory: folder.store,
+      directory: directory.store,
       issuance: .at(newYear.addingTimeInterval(87_601 * 3600))
     )
     let all = AuthorityName.allCases
@@ -104,14 +104,14 @@ import Foundation
     try store.useNewEncryptionKey()
     #expect(try await names() == ["key2", "key1"])
     #expect(try store.encryptionKeyRotation() == .signing)
-    #expect(try folder.mode("pki/encryption/key2.key") == 0o600)
+    #expect(try directory.mode("pki/encryption/key2.key") == 0o600)
 
-    let backup = folder.path + "/backup"
+    let backup = directory.path + "/backup"
     try FileManager.default.createDirectory(atPath: backup, withIntermediateDirectories: true)
-    try FileManager.default.copyItem(atPath: folder.path + "/pki", toPath: backup + "/pki")
+    try FileManager.default.copyItem(atPath: directory.path + "/pki", toPath: backup + "/pki")
     try store.removeOldEncryptionKeys()
     #expect(try await names() == ["key2"])
-    #expect(try folder.mode("pki/encryption/key1.retired") == 0o600)
+    #expect(try directory.mode("pki/encryption/key1.retired") == 0o600)
     let held = try #require(try store.heldKeys(withBackup: nil))
     #expect(
       held.active.map(\.count) == [13] && held.retired == ["key1"] && held.authorities.count == 3
@@ -121,7 +121,7 @@ import Foundation
 
     // Earlier programs deleted the key.
     try store.removeOldEncryptionKeys()
-    try FileManager.default.removeItem(atPath: folder.path + "/pki/encryption/key1.retired")
+    try FileManager.default.removeItem(atPath: directory.path + "/pki/encryption/key1.retired")
     #expect(try store.heldKeys(withBackup: nil)?.retired == [])
     #expect(try store.heldKeys(withBackup: backup)?.retired == ["key1"])
     try store.recallEncryptionKeys(named: ["key1"], withBackup: backup)
@@ -129,12 +129,12 @@ import Foundation
     #expect(try store.encryptionKeyRotation() == .none, "the next replacement makes a new key")
 
     try FileManager.default.createDirectory(
-      atPath: folder.path + "/other",
+      atPath: directory.path + "/other",
       withIntermediateDirectories: true
     )
-    let other = PKIStore(directory: folder.path + "/other/pki", issuance: .at(newYear))
+    let other = PKIStore(directory: directory.path + "/other/pki", issuance: .at(newYear))
     _ = try await other.ensure(cluster: .sample())
-    #expect(try store.heldKeys(withBackup: folder.path + "/other") == nil, "another cluster")
+    #expect(try store.heldKeys(withBackup: directory.path + "/other") == nil, "another cluster")
   }
 
   @Test func `servers accept tokens of a new key before one signs with it`() async throws {
@@ -152,7 +152,7 @@ import Foundation
     #expect(try store.tokenKeyRotation() == .trusted)
     #expect(trusting.signs == first.signs && trusting.valid.first == first.valid.first)
     #expect(trusting.valid.count == 2)
-    #expect(try folder.mode("pki/service-account.next.key") == 0o600)
+    #expect(try directory.mode("pki/service-account.next.key") == 0o600)
 
     // An interrupted step is repeated.
     for _ in 0..<2 { try store.signWithNewTokenKey() }

@@ -15,22 +15,22 @@ import Foundation
 
 /// The user's own CAs, created with OpenSSL.
 @Suite(.needsPackages) struct UserAuthorityTests {
-  let folder: Scratch
+  let directory: Scratch
   let store: PKIStore
   let cluster: ClusterSpec
 
   init() throws {
-    folder = try Scratch()
-    store = PKIStore(directory: folder.store)
-    cluster = .sample(pki: PKISpec(userAuthorities: folder.path + "/own"))
+    directory = try Scratch()
+    store = PKIStore(directory: directory.store)
+    cluster = .sample(pki: PKISpec(userAuthorities: directory.path + "/own"))
     try FileManager.default.createDirectory(
-      atPath: folder.path + "/own/etcd",
+      atPath: directory.path + "/own/etcd",
       withIntermediateDirectories: true
     )
   }
 
   private func makeAuthority(_ base: String, key: [String] = ["ec:", "P-256"]) async throws {
-    let path = "\(folder.path)/own/\(base)"
+    let path = "\(directory.path)/own/\(base)"
     let option = key[0] == "ec:" ? "ec_paramgen_curve:\(key[1])" : "rsa_keygen_bits:\(key[1])"
     try await tool(
       "openssl",
@@ -61,14 +61,14 @@ import Foundation
     let outcome = try await store.ensure(cluster: cluster)
     #expect(
       outcome.changes.prefix(3) == [
-        .adoptedAuthority(.cluster, path: "\(folder.path)/own/ca.crt"),
-        .adoptedAuthority(.etcd, path: "\(folder.path)/own/etcd/ca.crt"),
+        .adoptedAuthority(.cluster, path: "\(directory.path)/own/ca.crt"),
+        .adoptedAuthority(.etcd, path: "\(directory.path)/own/etcd/ca.crt"),
         .newAuthority(.frontProxy, .ecdsaP256),
       ]
     )
-    #expect(!folder.exists("pki/authorities/cluster.key"))
-    #expect(!folder.exists("pki/authorities/etcd.key"))
-    try folder.unpack(outcome.bundle)
+    #expect(!directory.exists("pki/authorities/cluster.key"))
+    #expect(!directory.exists("pki/authorities/etcd.key"))
+    try directory.unpack(outcome.bundle)
     for (leaf, authority) in [("apiserver@one", "ca"), ("etcd-peer@one", "etcd/ca")] {
       try await tool(
         "openssl",
@@ -76,8 +76,8 @@ import Foundation
         "-purpose",
         "sslserver",
         "-CAfile",
-        "\(folder.path)/own/\(authority).crt",
-        "\(folder.path)/\(leaf).crt"
+        "\(directory.path)/own/\(authority).crt",
+        "\(directory.path)/\(leaf).crt"
       )
     }
     let report = try CertificateReport(
@@ -94,9 +94,9 @@ import Foundation
 
   @Test func `older key formats are converted to PKCS 8`() async throws {
     try await makeAuthority("ca")
-    let key = folder.path + "/own/ca.key"
+    let key = directory.path + "/own/ca.key"
     let sec1 = try await tool("openssl", "ec", "-in", key)
-    try folder.write(
+    try directory.write(
       "-----BEGIN EC PARAMETERS-----\nBggqhkjOPQMBBw==\n-----END EC PARAMETERS-----\n" + sec1,
       to: "own/ca.key"
     )
@@ -107,21 +107,21 @@ import Foundation
 
   @Test func `a CA without its key gets signing requests`() async throws {
     try await makeAuthority("ca")
-    let hidden = folder.path + "/hidden.key"
-    try FileManager.default.moveItem(atPath: folder.path + "/own/ca.key", toPath: hidden)
+    let hidden = directory.path + "/hidden.key"
+    try FileManager.default.moveItem(atPath: directory.path + "/own/ca.key", toPath: hidden)
     let dry = try await store.draft(cluster: cluster)
     #expect(dry.changes.contains(.awaitsSignature(.admin, .cluster)))
     #expect(dry.bundle.leaves[.admin]?.certificate.isEmpty == false)
-    #expect(!folder.exists("pki"))
+    #expect(!directory.exists("pki"))
 
     let asked = try await failure { _ = try await store.ensure(cluster: cluster) }
     #expect(asked.kind == .state)
     #expect(asked.what.hasPrefix("7 certificates need a signature"))
     #expect(asked.why?.contains("admin by the cluster CA") == true)
-    #expect(asked.remedy?.contains("\(folder.store)/certs/NAME.crt") == true)
-    let before = try folder.storedFiles()
+    #expect(asked.remedy?.contains("\(directory.store)/certs/NAME.crt") == true)
+    let before = try directory.storedFiles()
     _ = try await failure { _ = try await store.ensure(cluster: cluster) }
-    #expect(try folder.storedFiles() == before)
+    #expect(try directory.storedFiles() == before)
 
     for request in PKIProfile.leaves(for: cluster) where request.authority == .cluster {
       try await sign(request.name, authorityKey: hidden)
@@ -130,7 +130,7 @@ import Foundation
     #expect(outcome.changes == [])
     #expect(outcome.bundle.authorities[.cluster]?.key == nil)
     for (name, content) in before where name.hasPrefix("keys/") {
-      #expect(try folder.text(of: "pki/\(name)") == content)
+      #expect(try directory.text(of: "pki/\(name)") == content)
     }
     let report = try CertificateReport(
       outcome.bundle,
@@ -141,7 +141,7 @@ import Foundation
 
     // They are valid for 20 days, and nobody else will renew them.
     let later = PKIStore(
-      directory: folder.store,
+      directory: directory.store,
       issuance: Issuance(now: { Date() + 15 * 86_400 }, random: Issuance.system.random)
     )
     let plan = try await later.draft(cluster: cluster)
@@ -160,9 +160,9 @@ import Foundation
       "x509",
       "-req",
       "-in",
-      "\(folder.store)/csr/\(request).csr",
+      "\(directory.store)/csr/\(request).csr",
       "-CA",
-      "\(folder.path)/own/ca.crt",
+      "\(directory.path)/own/ca.crt",
       "-CAkey",
       authorityKey,
       "-days",
@@ -170,14 +170,14 @@ import Foundation
       "-copy_extensions",
       copy,
       "-out",
-      "\(folder.store)/certs/\(name ?? request).crt"
+      "\(directory.store)/certs/\(name ?? request).crt"
     )
   }
 
   @Test func `a wrong certificate is rejected with the reason`() async throws {
     try await makeAuthority("ca")
-    let hidden = folder.path + "/hidden.key"
-    try FileManager.default.moveItem(atPath: folder.path + "/own/ca.key", toPath: hidden)
+    let hidden = directory.path + "/hidden.key"
+    try FileManager.default.moveItem(atPath: directory.path + "/own/ca.key", toPath: hidden)
     _ = try await failure { _ = try await store.ensure(cluster: cluster) }
     func reason() async throws -> String? {
       try await failure { _ = try await store.ensure(cluster: cluster) }.why?
@@ -197,15 +197,15 @@ import Foundation
       "x509",
       "-req",
       "-in",
-      "\(folder.store)/csr/\(leaf).csr",
+      "\(directory.store)/csr/\(leaf).csr",
       "-CA",
-      "\(folder.path)/own/other.crt",
+      "\(directory.path)/own/other.crt",
       "-CAkey",
-      "\(folder.path)/own/other.key",
+      "\(directory.path)/own/other.key",
       "-copy_extensions",
       "copyall",
       "-out",
-      "\(folder.store)/certs/\(leaf).crt"
+      "\(directory.store)/certs/\(leaf).crt"
     )
     #expect(try await reason()?.hasSuffix("the cluster CA did not sign it") == true)
     try await sign(leaf, authorityKey: hidden)
@@ -226,22 +226,22 @@ import Foundation
 
     try store.signWithNew(.cluster)
     let signing = try await store.ensure(cluster: cluster)
-    try folder.unpack(signing.bundle)
+    try directory.unpack(signing.bundle)
     try await tool(
       "openssl",
       "verify",
       "-CAfile",
-      "\(folder.path)/own/ca.next.crt",
-      "\(folder.path)/apiserver@one.crt"
+      "\(directory.path)/own/ca.next.crt",
+      "\(directory.path)/apiserver@one.crt"
     )
     try store.distrustOld(.cluster)
-    #expect(!folder.exists("pki/authorities/cluster.key"), "the keys stay with the user")
+    #expect(!directory.exists("pki/authorities/cluster.key"), "the keys stay with the user")
     #expect(try store.rotation(of: .cluster) == .none)
 
     // The new CA may get the old one's name.
     for type in ["crt", "key"] {
-      try folder.write(try folder.text(of: "own/ca.next.\(type)"), to: "own/ca.\(type)")
-      try folder.remove("own/ca.next.\(type)")
+      try directory.write(try directory.text(of: "own/ca.next.\(type)"), to: "own/ca.\(type)")
+      try directory.remove("own/ca.next.\(type)")
     }
     #expect(try await store.ensure(cluster: cluster).changes == [])
   }
@@ -253,7 +253,7 @@ import Foundation
     #expect(try await store.ensure(cluster: cluster).changes == [])
     try store.signWithNew(.cluster)
     #expect(try await !store.ensure(cluster: cluster).changes.isEmpty)
-    #expect(!folder.exists("pki/authorities/cluster.key"))
+    #expect(!directory.exists("pki/authorities/cluster.key"))
     try store.distrustOld(.cluster)
     #expect(try await store.ensure(cluster: cluster).changes == [])
   }
@@ -266,15 +266,15 @@ import Foundation
     #expect(failure.what.hasSuffix("own/ca.crt is not this cluster's CA"))
   }
 
-  @Test func `wrong folders, keys and certificates are rejected`() async throws {
+  @Test func `wrong directories, keys and certificates are rejected`() async throws {
     func refusal() async throws -> String {
       try await failure { _ = try await store.draft(cluster: cluster) }.description
     }
     #expect(try await refusal().contains("own has no CA certificate"))
     try await makeAuthority("ca")
     try await makeAuthority("etcd-ca")
-    let key = try folder.text(of: "own/ca.key")
-    try folder.write(try folder.text(of: "own/etcd-ca.key"), to: "own/ca.key")
+    let key = try directory.text(of: "own/ca.key")
+    try directory.write(try directory.text(of: "own/etcd-ca.key"), to: "own/ca.key")
     #expect(try await refusal().contains("its key does not match"))
     let encrypted = try await tool(
       "openssl",
@@ -283,18 +283,18 @@ import Foundation
       "-passout",
       "pass:secret",
       "-in",
-      "\(folder.path)/own/etcd-ca.key"
+      "\(directory.path)/own/etcd-ca.key"
     )
-    try folder.write(encrypted, to: "own/ca.key")
+    try directory.write(encrypted, to: "own/ca.key")
     #expect(try await refusal().contains("it is not one unencrypted private key in PEM"))
-    try folder.write(key, to: "own/ca.key")
-    let path = "\(folder.path)/own/leaf"
+    try directory.write(key, to: "own/ca.key")
+    let path = "\(directory.path)/own/leaf"
     try await tool(
       "openssl",
       "req",
       "-x509",
       "-key",
-      "\(folder.path)/own/ca.key",
+      "\(directory.path)/own/ca.key",
       "-out",
       "\(path).crt",
       "-subj",
@@ -302,9 +302,9 @@ import Foundation
       "-addext",
       "basicConstraints=critical,CA:FALSE"
     )
-    try folder.write(try folder.text(of: "own/leaf.crt"), to: "own/ca.crt")
+    try directory.write(try directory.text(of: "own/leaf.crt"), to: "own/ca.crt")
     #expect(try await refusal().contains("it may not sign certificates"))
-    try folder.remove("own/ca.crt")
+    try directory.remove("own/ca.crt")
     #expect(try await refusal().contains("own/ca.crt is missing: its key"))
   }
 }

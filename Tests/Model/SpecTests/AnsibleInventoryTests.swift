@@ -32,10 +32,10 @@ import Values
     variables: String = "{}",
     options: [String] = []
   ) async throws -> String {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    let main = try folder.write(text, to: "hosts.ini")
-    let more = try folder.write("all: {hosts: {c: \(variables)}}", to: "more.yaml")
+    let directory = try Scratch()
+    defer { directory.remove() }
+    let main = try directory.write(text, to: "hosts.ini")
+    let more = try directory.write("all: {hosts: {c: \(variables)}}", to: "more.yaml")
     let command = ["env", "LC_ALL=C.UTF-8", "ansible-inventory", "-i", main, "-i", more, "--list"]
     let result = try await Command.run(command + options)
     try #require(result.exitCode == 0, "\(result.error)")

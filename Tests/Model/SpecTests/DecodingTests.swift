@@ -100,7 +100,7 @@ struct DecodingTests {
           audit: AuditSpec(maxAge: 1, maxBackup: 2, maxSize: 3),
           etcd: EtcdSpec(version: KubernetesVersion(3, 4, 23)),
           artifacts: ArtifactsSpec(sources: [
-            .folder("/srv/programs"), .mirror("https://m.example/k"), .build, .published,
+            .directory("/srv/programs"), .mirror("https://m.example/k"), .build, .published,
           ]),
           hosts: [host]
         )
@@ -111,7 +111,7 @@ struct DecodingTests {
     ("version: v1.30.4", "version: v1.23.4"),
     ("  hosts:", "  artifacts: {sources: [published, {folder: mine}]}\n  hosts:"),
   ])
-  func acceptsDockerWithDockershimOrAFolder(_ edit: (String, String)) {
+  func acceptsDockerWithDockershimOrADirectory(_ edit: (String, String)) {
     let text = SpecFixture.text.replacing(edit.0, with: edit.1, maxReplacements: 1)
       .replacing("roles: [worker]", with: "roles: [worker]\n      runtime: {engine: docker}")
     #expect(SpecFixture.read(text).diagnostics.map(\.description) == [])

@@ -82,10 +82,10 @@ struct DocumentedSpecTests {
   }
 
   @Test func allNameTheReleaseOfInit() throws {
-    let folder = "\(Self.root)/examples/clusters"
-    let examples = try FileManager.default.contentsOfDirectory(atPath: folder)
+    let directory = "\(Self.root)/examples/clusters"
+    let examples = try FileManager.default.contentsOfDirectory(atPath: directory)
       .filter { $0 != "README.md" }.map { name in
-        let bytes = try Data(contentsOf: URL(filePath: "\(folder)/\(name)/cluster.yaml"))
+        let bytes = try Data(contentsOf: URL(filePath: "\(directory)/\(name)/cluster.yaml"))
         return Block(testDescription: name, text: String(decoding: bytes, as: UTF8.self))
       }
     for block in try Self.blocks() + examples {

@@ -149,7 +149,7 @@ struct OutputHostsTests {
   }
 
   @Test(arguments: [("", true), (#", "ssh": "a""#, false)])
-  func warnsOfAHostThatIsThisComputer(ssh: String, isLocal: Bool) {
+  func warnsOfAHostThatIsThisMachine(ssh: String, isLocal: Bool) {
     let result = Self.read(file: #"[{"name": "c1", "nodeIP": "192.0.2.1"\#(ssh)}]"#)
     #expect(result.spec != nil)
     #expect(result.diagnostics.contains { $0.message.contains("c1 has no ssh") } == isLocal)

@@ -37,7 +37,7 @@ import Values
     )
     let resolved = spec.resolvingPaths(besideSpec: "/clusters/one/c.yaml", home: "/home/ann")
     #expect(resolved.pki.userAuthorities == meant)
-    #expect(resolved.artifacts.sources == [.published, .folder(meant), .build])
+    #expect(resolved.artifacts.sources == [.published, .directory(meant), .build])
     #expect(resolved.registries.map(\.caFile) == [meant])
     #expect(resolved.registries.map(\.login?.passwordFile) == [meant])
     #expect(resolved.hosts.map(\.ssh?.identityFile) == [meant])
@@ -58,7 +58,7 @@ import Values
     #expect(resolved.controlPlane.eks?.hybrid?.certificates == "/clusters/one/mine")
   }
 
-  @Test func aSpecInTheRootFolderHasNoDoubleSlash() throws {
+  @Test func aSpecInTheRootDirectoryHasNoDoubleSlash() throws {
     var spec = ClusterSpec(
       name: "one",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 20, 2)),

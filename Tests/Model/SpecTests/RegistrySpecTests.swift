@@ -40,7 +40,7 @@ import Values
         RegistrySpec(
           name: "r.example:5000",
           caFile: "ca.crt",
-          login: RegistryLogin(username: "puller", passwordFile: "p")
+          login: RegistryCredentials(username: "puller", passwordFile: "p")
         ), RegistrySpec(name: "10.0.0.1", protocol: .http),
       ]
     )

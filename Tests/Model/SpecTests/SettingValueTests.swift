@@ -12,8 +12,8 @@ import Foundation
 #endif
 
 struct SettingValueTests {
-  @Test(arguments: EverydayValue.parsed + EverydayValue.used)
-  func aValueIsKeptConvertedOrRefused(row: EverydayValue) throws {
+  @Test(arguments: SettingExample.parsed + SettingExample.used)
+  func aValueIsKeptConvertedOrRefused(row: SettingExample) throws {
     let (value, messages) = row.read()
     switch row.outcome {
     case .kept: #expect(try row.unconverted(row.written)?.yaml == value?.yaml, "\(messages)")
@@ -95,14 +95,16 @@ struct SettingValueTests {
 }
 
 /// Asks real programs about the tables of `SettingValueTests`.
-@Suite(.enabled(if: Programs.minor != nil, "KUBEWRIGHT_PROGRAMS has no etcd and Kubernetes 1.34"))
-struct SettingRealProgramTests {
-  @Test(arguments: EverydayValue.parsed)
-  func theProgramAcceptsWhatIsKeptAndWhatIsConverted(row: EverydayValue) async throws {
+@Suite(
+  .enabled(if: RealBinaries.minor != nil, "KUBEWRIGHT_PROGRAMS has no etcd and Kubernetes 1.34")
+)
+struct SettingRealBinaryTests {
+  @Test(arguments: SettingExample.parsed)
+  func theBinaryAcceptsWhatIsKeptAndWhatIsConverted(row: SettingExample) async throws {
     func ask(_ value: JSONValue) async throws -> Command.Result {
       let flag = "--\(row.name)=\(value.string ?? "")"
       let file = JSONValue.object([row.name: value]).yaml
-      return try await Programs.ask(row.place.rawValue, row.place.isFile ? file : flag)
+      return try await RealBinaries.ask(row.place.rawValue, row.place.isFile ? file : flag)
     }
     let written = try #require(try row.unconverted(row.written))
     let answer = try await ask(written)
@@ -115,19 +117,19 @@ struct SettingRealProgramTests {
 
   @Test(arguments: SettingValueTests.policies.map(\.0))
   func theAPIServerRefusesTheSamePolicies(policy: String) async throws {
-    let errors = SettingValueTests.errors(policy, at: try #require(Programs.minor))
-    let answer = try await Programs.ask("policy", policy)
+    let errors = SettingValueTests.errors(policy, at: try #require(RealBinaries.minor))
+    let answer = try await RealBinaries.ask("policy", policy)
     #expect((answer.exitCode == 0) == errors.isEmpty, "\(errors) \(answer)")
     #expect(errors.isEmpty || answer.output.contains("loading audit policy file"), "\(answer)")
   }
 }
 
-private enum Programs {
-  static let folder = ProcessInfo.processInfo.environment["KUBEWRIGHT_PROGRAMS"] ?? "/dev/null"
+private enum RealBinaries {
+  static let directory = ProcessInfo.processInfo.environment["KUBEWRIGHT_PROGRAMS"] ?? "/dev/null"
 
   /// Nil without etcd, and for a release that is older than the tables.
   static let minor: Minor? = {
-    let script = "\(Shell.command(["cd", folder])) && test -x etcd && ./kubelet --version"
+    let script = "\(Shell.command(["cd", directory])) && test -x etcd && ./kubelet --version"
     let said = String(decoding: (try? Command.shell(script))?.output ?? [], as: UTF8.self)
     return said.split(whereSeparator: \.isWhitespace)
       .compactMap { KubernetesVersion(String($0))?.minor }.first { $0 >= Minor(1, 34) }
@@ -136,6 +138,6 @@ private enum Programs {
   static func ask(_ place: String, _ input: String) async throws -> Command.Result {
     let tests = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
     let script = "/\(tests)/Fixtures/accepts.sh"
-    return try await Command.run(["sh", script, folder, place], input: input)
+    return try await Command.run(["sh", script, directory, place], input: input)
   }
 }

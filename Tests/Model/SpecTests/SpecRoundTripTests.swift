@@ -68,7 +68,7 @@ struct SpecRoundTripTests {
     if flip() { spec.audit = AuditSpec(maxAge: 0, maxBackup: pick([0, 7]), maxSize: 1) }
     if flip() { spec.etcd.version = KubernetesVersion(3, 5, 1) }
     if flip() {
-      spec.artifacts.sources = [pick([.folder("x - y: z"), .mirror("http://a:8/b?c#d")]), .build]
+      spec.artifacts.sources = [pick([.directory("x - y: z"), .mirror("http://a:8/b?c#d")]), .build]
     }
     if flip() {
       spec.addons.dns = DNSSpec(
@@ -113,11 +113,11 @@ struct SpecRoundTripTests {
           name: pick(["docker.io", "r.example:5000"]),
           mirrors: [RegistryMirror(registry: "10.0.0.1:5000", path: pick(["", "a/b-c"]))],
           caFile: pick([nil, "ca: x"]),
-          login: pick([nil, RegistryLogin(username: "a$b c", passwordFile: "#p")])
+          login: pick([nil, RegistryCredentials(username: "a$b c", passwordFile: "#p")])
         ), RegistrySpec(name: "localhost", protocol: pick(RegistryProtocol.allCases)),
       ]
     }
-    if spec.network.cni == .flannel { spec.artifacts.sources.append(.folder("mine")) }
+    if spec.network.cni == .flannel { spec.artifacts.sources.append(.directory("mine")) }
     for number in 1...Int.random(in: 1...4, using: &generator) {
       var host = HostSpec(
         name: "h\(number)",

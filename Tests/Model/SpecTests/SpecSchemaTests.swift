@@ -60,7 +60,7 @@ struct SpecSchemaTests {
       files.append(SpecRoundTripTests.spec(&generator).text)
     }
     files.append(GroupTests.layered)
-    files.append(ShortLoginTests.text("admin@b:2222"))
+    files.append(SSHShorthandTests.text("admin@b:2222"))
     files += BadFile.rules.map(\.text).filter { SpecFixture.read($0).spec != nil }
     let verdicts = try await Self.judge(files)
     #expect(verdicts == files.map { _ in "valid" })
@@ -74,7 +74,7 @@ struct SpecSchemaTests {
     #expect(verdicts == files.map { _ in "invalid" })
   }
 
-  private static let program = """
+  private static let script = """
     import json, sys, yaml, jsonschema
     directory = sys.argv[1]
     schema = json.load(open(directory + "/schema.json"))
@@ -86,11 +86,11 @@ struct SpecSchemaTests {
     """
 
   private static func judge(_ files: [String]) async throws -> [String] {
-    let folder = try Scratch()
-    try folder.write(SpecSchema.jsonSchema(), to: "schema.json")
-    let judge = try folder.write(program, to: "judge.py")
-    for (number, text) in files.enumerated() { try folder.write(text, to: "\(number).yaml") }
-    let result = try await Command.run("python3", judge, folder.path, String(files.count))
+    let directory = try Scratch()
+    try directory.write(SpecSchema.jsonSchema(), to: "schema.json")
+    let judge = try directory.write(script, to: "judge.py")
+    for (number, text) in files.enumerated() { try directory.write(text, to: "\(number).yaml") }
+    let result = try await Command.run("python3", judge, directory.path, String(files.count))
     #expect(result.exitCode == 0, "\(result.error)")
     return result.output.split(separator: "\n").map(String.init)
   }

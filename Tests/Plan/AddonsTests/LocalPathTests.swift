@@ -32,7 +32,7 @@ import Values
 
   /// Pods that mount directories of the node need a policy up to 1.24, and later a namespace label.
   @Test(arguments: [(20, true), (24, true), (25, false), (36, false)])
-  func itsPodsMayMountFolders(minor: Int, byPolicy: Bool) throws {
+  func itsPodsMayMountDirectories(minor: Int, byPolicy: Bool) throws {
     let objects = try Addons.objects(.sample(addons, minor: minor))
     let rules = try objects.first("Role")["rules"]?.array ?? []
     #expect(rules.contains { $0["resources"] == ["podsecuritypolicies"] } == byPolicy)

@@ -33,18 +33,18 @@ import Values
 
   struct Check: Sendable, CustomTestStringConvertible {
     var id: String
-    var program: String
+    var component: String
     var flag: String
     var rule: Rule
 
-    init(_ id: String, _ program: String, _ flag: String, _ rule: Rule) {
+    init(_ id: String, _ component: String, _ flag: String, _ rule: Rule) {
       self.id = id
-      self.program = program
+      self.component = component
       self.flag = flag
       self.rule = rule
     }
 
-    var testDescription: String { "\(id) \(program) --\(flag)" }
+    var testDescription: String { "\(id) \(component) --\(flag)" }
   }
 
   private static let api = "kube-apiserver"
@@ -129,8 +129,8 @@ import Values
 
   private func expect(_ check: Check, at version: KubernetesVersion) throws {
     let resources = try Fixture(version).resources("alpha")
-    #expect(!resources.arguments(of: check.program).isEmpty)
-    let value = resources.value(of: check.flag, of: check.program)
+    #expect(!resources.arguments(of: check.component).isEmpty)
+    let value = resources.value(of: check.flag, of: check.component)
     #expect(check.rule.holds(for: value), "\(check.testDescription)=\(value ?? "-")")
   }
 

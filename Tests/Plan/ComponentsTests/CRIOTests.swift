@@ -107,8 +107,8 @@ import Values
       #expect(runtime["default_workload_trust"]?.string == "trusted")
     } else {
       #expect(byAnnotation == nil && runtime["default_workload_trust"] == nil)
-      let folder = minor < Minor(1, 22) ? "/usr/bin" : "/opt/kata/runtime-rs/bin"
-      #expect(table?["runtime_path"]?.string == "\(folder)/containerd-shim-kata-v2")
+      let directory = minor < Minor(1, 22) ? "/usr/bin" : "/opt/kata/runtime-rs/bin"
+      #expect(table?["runtime_path"]?.string == "\(directory)/containerd-shim-kata-v2")
       #expect(table?["runtime_type"]?.string == "vm")
     }
   }
@@ -143,9 +143,9 @@ import Values
     let resources = try fixture.resources("gamma")
     let main = resources.text("/etc/containers/registries.conf")
     // It must sort after the file of the project's packages.
-    let folder = "/etc/containers/registries.conf.d/"
+    let directory = "/etc/containers/registries.conf.d/"
     let later = resources.files.map(\.path).first {
-      $0.hasPrefix(folder) && $0 > folder + "crio.conf"
+      $0.hasPrefix(directory) && $0 > directory + "crio.conf"
     }
     let dropIn = resources.text(later ?? "")
     let crio = try TOMLTable(string: fixture.crioConfiguration())["crio"]?.table?["image"]?.table
@@ -230,8 +230,8 @@ import Values
     let kubelet = ResourceID(kind: "binary", name: "/usr/local/bin/kubelet")
     let upgrade = PackageUpgrade(
       minor: Minor(1, minor),
-      program: kubelet.name,
-      programMinor: Minor(1, minor)
+      binary: kubelet.name,
+      binaryMinor: Minor(1, minor)
     )
     #expect(crio.upgrade == (follows ? upgrade : nil))
     #expect(packages.filter { $0.name != "cri-o" }.allSatisfy { $0.upgrade == nil })

@@ -22,7 +22,7 @@ import Values
   }
 
   /// The check for etcd's data would restart members that run without it.
-  @Test func foundersFromBeforeKeepTheirUnit() throws {
+  @Test func initialMembersFromBeforeKeepTheirUnit() throws {
     let unit = "/etc/systemd/system/etcd.service"
     var fixture = Fixture()
     #expect(try fixture.resources("alpha").text(unit).contains("ExecStartPre"))
@@ -36,14 +36,14 @@ import Values
     let path = "/etc/systemd/system/\(name).service"
     let file = try #require(try Fixture().resources("alpha").file(path))
     let text = String(decoding: file.bytes, as: UTF8.self)
-    let former = text.replacing("OOMScoreAdjust=-997\n", with: "")
-    #expect(former != text)
+    let previous = text.replacing("OOMScoreAdjust=-997\n", with: "")
+    #expect(previous != text)
     func kept(_ present: String) -> File {
       let digest = Digest(of: Array(present.utf8)).hex
       return file.keeping(Observation(exists: true, attributes: ["sha256": digest]))
     }
-    #expect(kept(former).bytes == Array(former.utf8))
-    #expect(kept(former + "#").bytes == file.bytes)
+    #expect(kept(previous).bytes == Array(previous.utf8))
+    #expect(kept(previous + "#").bytes == file.bytes)
   }
 
   @Test func onlyNodesChangeInTheStageWorkers() throws {
@@ -140,7 +140,7 @@ import Values
     #expect(text.contains("restrict_oom_score_adj = \(!mayLower)\n"))
   }
 
-  @Test func containerdKeepsTheFoldersOfTheHost() throws {
+  @Test func containerdKeepsTheDirectoriesOfTheHost() throws {
     var fixture = Fixture()
     fixture.facts.setup = HostSetup()
     fixture.facts.setup?.containerdFolders = ["root": "/big disk", "state": "/run/containerd"]
@@ -392,8 +392,8 @@ import Values
     fixture.haveBothFamilies()
     let resources = try fixture.resources("alpha")
     let gate = isSet ? "IPv6DualStack=true" : nil
-    for program in ["kube-apiserver", "kube-controller-manager"] {
-      #expect(resources.value(of: "feature-gates", of: program) == gate)
+    for component in ["kube-apiserver", "kube-controller-manager"] {
+      #expect(resources.value(of: "feature-gates", of: component) == gate)
     }
     for path in ["/var/lib/kubelet/config.yaml", "/var/lib/kube-proxy/config.yaml"] {
       #expect(resources.text(path).contains("featureGates:\n  IPv6DualStack: true\n") == isSet)

@@ -10,7 +10,7 @@ import Testing
   /// The server refuses the first three requests, and counts all of them.
   @Test(arguments: [("controller-manager", "4"), ("other", "0")])
   func waitsOnlyWhileItIsForbidden(certificate: String, requests: String) async throws {
-    let program = """
+    let serverScript = """
       import http.server
       open("count", "w").write("0")
       class Handler(http.server.BaseHTTPRequestHandler):
@@ -24,11 +24,11 @@ import Testing
       """
     try await TLSServer.with(
       certificates: "leaf \(certificate) /CN=manager extendedKeyUsage=clientAuth",
-      program: program
+      script: serverScript
     ) { server in
       let script = ControllerManager.awaitPermissions(
         server: "https://127.0.0.1:\(server.port)",
-        pki: server.folder
+        pki: server.directory
       )
       let result = try await Command.run(["sh", "-c", script])
       let count = try server.read("count")

@@ -108,9 +108,9 @@ import Values
     #expect(kubeconfig.contains("- \(word)\n") || kubeconfig.contains("- \"\(word)\"\n"))
     #expect(kubeconfig.contains("AWS_ENDPOINT_URL_STS"))
     #expect(kubeconfig.contains("client.authentication.k8s.io/v1beta1"))
-    let programs = try fixture.resources("worker").map(\.resource.id.name)
+    let binaries = try fixture.resources("worker").map(\.resource.id.name)
     #expect(
-      programs.contains("/usr/local/bin/aws-iam-authenticator") == (authenticator == .iam)
+      binaries.contains("/usr/local/bin/aws-iam-authenticator") == (authenticator == .iam)
     )
   }
 

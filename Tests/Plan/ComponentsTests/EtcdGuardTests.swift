@@ -9,11 +9,12 @@ import Values
 
 /// The scripts that read whose data a member has, and that keep it from starting.
 @Suite(.needsRoot) struct EtcdGuardTests {
-  /// The beginning of the log of the first of `founders`, from etcd 3.4.16 with the token `test`.
+  /// The beginning of the log of the first of `initialMembers`, from etcd 3.4.16 with the token
+  /// `test`.
   private static let log =
     "040000000000008408041000000000001f000000000000810801109de1fead031a1508cda583d4f3caded5cd0110"
     + "de979ff6bbf9baca0f000e00000000000082080510f8af98c902"
-  private static let founders = (1...3).map { "https://127.0.0.\($0):42380" }
+  private static let initialMembers = (1...3).map { "https://127.0.0.\($0):42380" }
   private static let id = "f94ebcbbec7cbde"
 
   private static func host(_ userland: Userland, settings: String, log: String = log) async throws
@@ -35,7 +36,7 @@ import Values
   }
 
   @Test func theIDIsKnownBeforeTheClusterStarts() {
-    #expect(EtcdIdentity.id(of: Self.founders, token: "test") == Self.id)
+    #expect(EtcdIdentity.id(of: Self.initialMembers, token: "test") == Self.id)
   }
 
   @Test(arguments: Userland.allCases) func theDataSaysWhoseItIs(_ userland: Userland) async throws {

@@ -9,21 +9,21 @@ import Values
 
 /// What is rendered for each minor uses only what the catalog says the minor has.
 @Suite struct EveryMinorTests {
-  static let programs: [ServerProgram] = ServerProgram.allCases
+  static let components: [KubernetesComponent] = KubernetesComponent.allCases
 
-  @Test(arguments: Catalog.standard.minors, programs)
-  func usesOnlyFlagsOfTheMinor(_ minor: Minor, _ program: ServerProgram) throws {
+  @Test(arguments: Catalog.standard.minors, components)
+  func usesOnlyFlagsOfTheMinor(_ minor: Minor, _ component: KubernetesComponent) throws {
     for (host, resources) in try Fixture(minor).everything() {
-      let arguments = resources.arguments(of: program.rawValue)
-      let runs = resources.file("/etc/systemd/system/\(program.rawValue).service") != nil
+      let arguments = resources.arguments(of: component.rawValue)
+      let runs = resources.file("/etc/systemd/system/\(component.rawValue).service") != nil
       #expect(runs == !arguments.isEmpty)
       for argument in arguments {
         let flag = String(argument.dropFirst(2).prefix { $0 != "=" })
         #expect(
-          Catalog.standard.has(flag: flag, of: program, at: minor),
+          Catalog.standard.has(flag: flag, of: component, at: minor),
           "\(host): \(argument)"
         )
-        #expect(SettingNames.flags(program).reason(for: flag) != nil)
+        #expect(SettingNames.flags(component).reason(for: flag) != nil)
       }
     }
   }
@@ -98,7 +98,7 @@ import Values
     #expect(Set([unit.id] + proxy.dependsOn + proxy.follows).subtracting(after).isSubset(of: late))
     #expect(late.contains(unit.id))
     let services = fixture.cluster.hosts.flatMap(fixture.cluster.services)
-    #expect(!services.contains { $0.program == KubeProxy.name })
+    #expect(!services.contains { $0.binary == KubeProxy.name })
   }
 
   @Test(arguments: Catalog.standard.minors)

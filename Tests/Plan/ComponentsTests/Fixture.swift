@@ -21,7 +21,7 @@ struct Fixture {
   var hasHiddenMember = false
   var registryFiles = RegistryFiles()
   var otherNodes: [OtherNode] = []
-  var formerHosts: [HostSpec] = []
+  var previousHosts: [HostSpec] = []
   /// What the other hosts know of a host, by its name.
   var sharedFacts: [String: HostFacts] = [:]
   var facts = HostFacts(
@@ -109,7 +109,7 @@ struct Fixture {
     "-----BEGIN \(label)-----\n\(text)\n-----END \(label)-----\n"
   }
 
-  static let programs = [
+  static let binaries = [
     "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy", "etcd",
     "etcdctl", "etcdutl",
     "bridge", "host-local", "loopback", "portmap", "pause.tar", "busybox.tar",
@@ -128,11 +128,11 @@ struct Fixture {
         cluster,
         podSubnets: podSubnets,
         otherNodes: otherNodes,
-        formerHosts: formerHosts,
+        previousHosts: previousHosts,
         facts: sharedFacts
       ),
       binaries: Dictionary(
-        uniqueKeysWithValues: (Self.programs + supplied).map {
+        uniqueKeysWithValues: (Self.binaries + supplied).map {
           ($0, BinaryFile(digest: Digest(of: $0), size: 1000, source: "/artifacts/\($0)"))
         }
       ),
@@ -194,15 +194,15 @@ extension [StagedResource] {
   }
 
   /// The words of a service's command line, without the program.
-  func arguments(of program: String) -> [String] {
-    text("/etc/systemd/system/\(program).service")
+  func arguments(of binary: String) -> [String] {
+    text("/etc/systemd/system/\(binary).service")
       .split(separator: "\n").filter { $0.hasPrefix("  --") }
       .map { line in String(line.dropFirst(2).prefix { $0 != " " }) }
   }
 
   /// The value of `--flag`; nil where it is not given.
-  func value(of flag: String, of program: String) -> String? {
-    arguments(of: program).first { $0.hasPrefix("--\(flag)=") }
+  func value(of flag: String, of binary: String) -> String? {
+    arguments(of: binary).first { $0.hasPrefix("--\(flag)=") }
       .map { String($0.dropFirst(flag.count + 3)) }
   }
 }

@@ -165,7 +165,7 @@ import Values
       body = kept.packages.map { "\($0)\n" }.joined()
     case .binary(let binary): detail = " \(binary.mode) from \(binary.source)"
     case .unpacked(let unpacked): detail = " from \(unpacked.archive)"
-    case .program: detail = " is required"
+    case .requiredBinary: detail = " is required"
     case .user(let user):
       detail = " home \(user.home)" + (user.uid.map { " number \($0)" } ?? "")
     case .swap, .staticPod, .etcdData: detail = ""

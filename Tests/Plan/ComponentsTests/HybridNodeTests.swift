@@ -74,7 +74,7 @@ extension Fixture {
   }
 
   @Test(arguments: Catalog.standard.minors)
-  func programsGetCredentialsForTheHostsCertificate(_ minor: Minor) throws {
+  func clientsGetCredentialsForTheHostsCertificate(_ minor: Minor) throws {
     let resources = try Fixture.hybrid(minor).resources("rack-1")
     let arn = "arn:aws:rolesanywhere:eu-west-1:123456789012"
     #expect(

@@ -45,7 +45,7 @@ import Values
     var context = whole
     for name in optional { context.binaries[name] = nil }
     #expect(try resources(context).count < before.count, "a new host does without them")
-    context.keep(try manifest(whole), hasUnreadFolder: true)
+    context.keep(try manifest(whole), hasUnreadDirectory: true)
     let after = try resources(context)
     #expect(after.map(\.id) == before.map(\.id))
     #expect(HostScript.changes(from: before, to: after) == [])
@@ -62,7 +62,7 @@ import Values
     let whole = try Self.context("server")
     var context = whole
     context.binaries[Self.archive] = nil
-    context.keep(try manifest(whole), hasUnreadFolder: false)
+    context.keep(try manifest(whole), hasUnreadDirectory: false)
     let changes = HostScript.changes(from: try resources(whole), to: try resources(context))
     #expect(changes.map(\.id.name) == ["\(Layout.images)/\(Self.archive)"])
   }
@@ -71,22 +71,22 @@ import Values
     var context = try Self.context("server")
     let listed = try manifest(context).filter { !$0.id.name.hasSuffix("/etcdctl") }
     context.binaries["etcdctl"] = nil
-    context.keep(listed, hasUnreadFolder: false)
+    context.keep(listed, hasUnreadDirectory: false)
     #expect(try manifest(context) == listed)
   }
 
   @Test func aContainerdWithoutAVersionKeepsItsPackage() throws {
     var fixture = Fixture(KubernetesVersion(1, 34, 1))
-    fixture.supplied = ProjectContainerd.programs
+    fixture.supplied = UpstreamContainerd.binaries
     fixture.cluster.hosts[2].runtime.containerd.source = .project
     let id = ResourceID(kind: Package.kind, name: "containerd")
     var context = fixture.context("gamma")
     #expect(try !resources(context).map(\.id).contains(id))
-    context.keep([ManifestEntry(id: id)], hasUnreadFolder: false)
+    context.keep([ManifestEntry(id: id)], hasUnreadDirectory: false)
     #expect(try resources(context).map(\.id).contains(id))
   }
 
-  @Test func eachFolderThatIsEmptiedHoldsDataOrCanBeSpared() throws {
+  @Test func eachDirectoryThatIsEmptiedHoldsDataOrCanBeSpared() throws {
     let others = try manifest(Self.context("server")).filter {
       Directory.removesContents(of: $0) && ProtectedData(deletedWith: $0) == nil
     }
@@ -105,10 +105,10 @@ import Values
       ("/var/lib/kubelet", "N", .pods), ("/var/lib/etcd", "D", nil), ("/etc/etcd", "N", nil),
     ] as [(String, String, ProtectedData?)]
   )
-  func storedManifestsShowTheirData(path: String, prior: String, folder: ProtectedData?) throws {
+  func storedManifestsShowTheirData(path: String, prior: String, directory: ProtectedData?) throws {
     let text =
       "kubewright-manifest 1 demo\ndirectory:\(path) contents=ours @prior=\(prior) @made=0\n"
     let entry = try #require(try Manifest.parse(text).entries.first)
-    #expect(ProtectedData(deletedWith: entry) == folder)
+    #expect(ProtectedData(deletedWith: entry) == directory)
   }
 }

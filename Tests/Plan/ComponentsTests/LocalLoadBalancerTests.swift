@@ -9,7 +9,7 @@ import Values
 
 /// The API server that nodes use, by the endpoint and the number of control planes.
 @Suite struct LocalLoadBalancerTests {
-  struct Way: Sendable, CustomTestStringConvertible {
+  struct Case: Sendable, CustomTestStringConvertible {
     var endpoint: Endpoint?
     var controlPlanes: Int
     /// Where the kubelet, kube-proxy and flannel of a worker go.
@@ -17,7 +17,7 @@ import Values
     var testDescription: String { "\(controlPlanes) control planes, \(server)" }
   }
 
-  private static func fixture(_ way: Way) -> Fixture {
+  private static func fixture(_ way: Case) -> Fixture {
     var fixture = Fixture(KubernetesVersion(1, 36, 2))
     fixture.cluster.controlPlane.endpoint = way.endpoint
     fixture.cluster.network.cni = .flannel
@@ -36,15 +36,15 @@ import Values
   }
 
   @Test(arguments: [
-    Way(controlPlanes: 1, server: "https://10.0.0.11:6443"),
-    Way(controlPlanes: 2, server: "https://127.0.0.1:6443"),
-    Way(
+    Case(controlPlanes: 1, server: "https://10.0.0.11:6443"),
+    Case(controlPlanes: 2, server: "https://127.0.0.1:6443"),
+    Case(
       endpoint: Endpoint(host: "api.example.com", port: 8443),
       controlPlanes: 2,
       server: "https://api.example.com:8443"
     ),
   ])
-  func nodesReachTheAPI(_ way: Way) throws {
+  func nodesReachTheAPI(_ way: Case) throws {
     let fixture = Self.fixture(way)
     let worker = try fixture.resources("gamma")
     #expect(Self.servers(worker) == ["server:\(way.server)"])
@@ -57,7 +57,7 @@ import Values
   }
 
   @Test func matchesTheGoldenFile() throws {
-    let fixture = Self.fixture(Way(controlPlanes: 2, server: ""))
+    let fixture = Self.fixture(Case(controlPlanes: 2, server: ""))
     let resources = try LocalLoadBalancer.resources(fixture.context("gamma"))
     try GoldenTests.compare(
       resources.map(GoldenTests.describe).joined(separator: "\n"),
@@ -67,7 +67,7 @@ import Values
 
   /// Nodes start with different servers, but each has all of them.
   @Test func nodesAreSpread() throws {
-    var fixture = Self.fixture(Way(controlPlanes: 2, server: ""))
+    var fixture = Self.fixture(Case(controlPlanes: 2, server: ""))
     let names = (0..<20).map { "worker-\($0)" }
     fixture.cluster.hosts += names.enumerated().map { index, name in
       Fixture.host(name, 100 + UInt32(index), [.worker])
@@ -90,7 +90,7 @@ import Values
     _ path: String,
     _ isConfined: Bool
   ) throws {
-    let fixture = Self.fixture(Way(controlPlanes: 2, server: ""))
+    let fixture = Self.fixture(Case(controlPlanes: 2, server: ""))
     var facts = fixture.facts
     facts.packageManager = manager
     facts.paths = [path]
@@ -104,7 +104,7 @@ import Values
   }
 
   @Test func rejectsHostsThatCannotInstallIt() throws {
-    let fixture = Self.fixture(Way(controlPlanes: 2, server: ""))
+    let fixture = Self.fixture(Case(controlPlanes: 2, server: ""))
     var facts = fixture.facts
     facts.packageManager = nil
     let failure = try #require(throws: Failure.self) {

@@ -44,7 +44,7 @@ struct OldSystemdTests {
   func aSlowRunEndsNoTimer(systemd: Int, key: String) {
     var fixture = Fixture.eos()
     fixture.facts.systemdVersion = systemd
-    let timed = TimedService(
+    let timed = TimerUnit(
       service: UnitFile(name: "a.service", description: "A", command: ["/bin/true"]),
       description: "A",
       delay: "1min",
@@ -104,7 +104,7 @@ struct OldSystemdTests {
     let sandbox = try await Sandbox()
     try sandbox.useSystemd197()
     try sandbox.write("", to: "/stub/active/systemd-timesyncd.service")
-    let output = try await sandbox.run(Probe.program()).output
+    let output = try await sandbox.run(Probe.script()).output
     let facts = try Probe.parse(output).facts
     #expect(facts.systemdVersion == 197 && facts.timeService == "systemd-timesyncd.service")
     #expect(sandbox.rejectedCalls == "")

@@ -12,7 +12,7 @@ import Values
 /// Who reaches etcd and the kubelet of a host with a firewall, with the real iptables and real
 /// connections between two network namespaces.
 @Suite(.needsRoot) struct PortLimitTests {
-  private static let folder = "/usr/local/libexec"
+  private static let directory = "/usr/local/libexec"
 
   /// Returns for each source the ports of alpha that it reaches.
   ///
@@ -28,7 +28,7 @@ import Values
     var fixture = fixture
     fixture.facts.filtersInput = isDetected
     let sandbox = try await Sandbox()
-    for file in try fixture.resources("alpha").files where file.path.hasPrefix(folder) {
+    for file in try fixture.resources("alpha").files where file.path.hasPrefix(directory) {
       let text = String(decoding: file.bytes, as: UTF8.self)
       try sandbox.write(text, to: String(file.path.dropFirst("/usr".count)), mode: 0o755)
     }
@@ -60,7 +60,7 @@ import Values
       ip6tables -A INPUT -j REJECT --reject-with icmp6-adm-prohibited
       echo 0 >/proc/sys/net/ipv4/icmp_ratelimit
       echo 0 >/proc/sys/net/ipv6/icmp/ratelimit
-      script=\(folder)/kubewright-network
+      script=\(directory)/kubewright-network
       $script start && $script start && $script check >&2
       for source in \(sources.joined(separator: " ")); do
         target=10.0.0.11 flags=''
@@ -102,7 +102,7 @@ import Values
     var fixture = Fixture()
     fixture.haveBothFamilies()
     fixture.cluster.network.trustedSources = [try #require(CIDR("192.0.2.8/31"))]
-    fixture.formerHosts = [Fixture.host("leaving", 20, [.controlPlane])]
+    fixture.previousHosts = [Fixture.host("leaving", 20, [.controlPlane])]
     fixture.cluster.hosts.append(Fixture.host("retiring", 21, [.worker]))
     var retiring = HostFacts(hostname: "retiring")
     retiring.serverUnits = ["etcd.service"]
@@ -193,8 +193,10 @@ import Values
   private static func input(_ fixture: Fixture, _ host: String) throws -> [Substring] {
     var fixture = fixture
     fixture.facts.filtersInput = true
-    return try fixture.resources(host).text("\(folder)/kubewright-network").split(separator: "\n")
-      .filter { $0.hasPrefix("-A KUBEWRIGHT-INPUT") }
+    return try fixture.resources(host).text("\(directory)/kubewright-network").split(
+      separator: "\n"
+    )
+    .filter { $0.hasPrefix("-A KUBEWRIGHT-INPUT") }
   }
 
   @Test func aMemberThatLosesItsRoleKeepsItsPortsUntilItHasLeft() throws {
@@ -222,7 +224,7 @@ import Values
     #expect(changed.allSatisfy { $0.stage == .prepare })
     #expect(
       changed.files.map(\.path).sorted()
-        == ["kubewright-nodes", "kubewright-pod-routes"].map { "\(Self.folder)/\($0)" }
+        == ["kubewright-nodes", "kubewright-pod-routes"].map { "\(Self.directory)/\($0)" }
     )
   }
 }

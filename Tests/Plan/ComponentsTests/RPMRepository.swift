@@ -42,10 +42,10 @@ struct RPMRepository {
   ///
   /// The scenario `old-tools` has the real yum 3.
   func prepare(_ sandbox: Sandbox) async throws {
-    for folder in ["yum.repos.d", "zypp/repos.d"] {
+    for directory in ["yum.repos.d", "zypp/repos.d"] {
       try sandbox.write(
         "[os]\nname=os\nbaseurl=file:///os/$basearch/\nenabled=1\ngpgcheck=0\n",
-        to: "/etc/\(folder)/os.repo"
+        to: "/etc/\(directory)/os.repo"
       )
     }
     try sandbox.write("#!/bin/sh\nexec dnf \"$@\"\n", to: "/stub/yum", mode: 0o755)

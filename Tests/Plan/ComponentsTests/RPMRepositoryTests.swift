@@ -73,8 +73,8 @@ import Values
     #expect(done.filter(order.contains) == order)
     #expect(!sandbox.exists("/etc/cni/net.d/100-crio-bridge.conf"))
     // dnf, not we, put the architecture in.
-    let folder = manager == .zypper ? "zypp/repos.d" : "yum.repos.d"
-    let text = sandbox.text(of: "/etc/\(folder)/kubewright-cri-o.repo") ?? ""
+    let directory = manager == .zypper ? "zypp/repos.d" : "yum.repos.d"
+    let text = sandbox.text(of: "/etc/\(directory)/kubewright-cri-o.repo") ?? ""
     #expect(text.contains("\nbaseurl=\(Self.url)\n"))
     #expect(try await sandbox.changes(for: desired).isEmpty)
 
@@ -209,7 +209,7 @@ import Values
   /// What the step that installs CRI-O says when it fails.
   private static func failure(of desired: [Resource], in sandbox: Sandbox) async throws -> String {
     let changes = try await sandbox.changes(for: desired)
-    let result = try await sandbox.run(sandbox.program(for: desired, changes))
+    let result = try await sandbox.run(sandbox.script(for: desired, changes))
     #expect(result.exitCode == 1)
     let events = result.output.split(separator: "\n").compactMap {
       HostScript.parse(resultLine: String($0))

@@ -24,12 +24,12 @@ enum RecordedHost: String, CaseIterable {
   case leap16 = "opensuse-leap-16"
   case flatcar = "flatcar"
 
-  private static let folder = #filePath.replacing(
+  private static let directory = #filePath.replacing(
     "Tests/Plan/ComponentsTests/RecordedHosts.swift",
     with: "examples/eks-worker/facts"
   )
 
-  var path: String { "\(Self.folder)/\(rawValue).json" }
+  var path: String { "\(Self.directory)/\(rawValue).json" }
 
   func facts() throws -> HostFacts {
     try JSONDecoder().decode(HostFacts.self, from: Data((Tool.read(path) ?? "").utf8))

@@ -50,7 +50,7 @@ import Foundation
       ["kernel-modules-extra", "iproute", "iptables", "conntrack-tools", "socat", "chrony"]
     ),
   ])
-  func programsComeFromThePackagesThatHaveThem(
+  func binariesComeFromThePackagesThatHaveThem(
     _ host: RecordedHost,
     _ expected: [String]
   ) throws {
@@ -63,7 +63,7 @@ import Foundation
   }
 
   /// It has no package manager, and keeps its own containerd and time service.
-  @Test func flatcarGetsProgramsBesideItsSystem() throws {
+  @Test func flatcarGetsBinariesBesideItsSystem() throws {
     var facts = try RecordedHost.flatcar.facts()
     func resources() throws -> [ResourceID] {
       try DesiredState.resources(for: Fixture().context("gamma", facts: facts)).map(\.resource.id)
@@ -71,8 +71,8 @@ import Foundation
     let mount = ResourceID(kind: "unit", name: "usr-local.mount")
     let first = try resources()
     #expect(!first.contains { $0.kind == "package" })
-    let program = try #require(first.firstIndex { $0.name == "/usr/local/bin/kubelet" })
-    #expect(try #require(first.firstIndex(of: mount)) < program)
+    let script = try #require(first.firstIndex { $0.name == "/usr/local/bin/kubelet" })
+    #expect(try #require(first.firstIndex(of: mount)) < script)
     // Once it is mounted, /usr/local is writable, and nothing changes.
     facts.readOnlyFolders = ["/usr"]
     facts.paths.append("/opt/kubewright-usr-local")
@@ -80,7 +80,7 @@ import Foundation
   }
 
   @Test(arguments: Catalog.standard.minors, RuntimeEngine.allCases)
-  func installsOnlyProgramsThatTheMinorCalls(_ minor: Minor, _ engine: RuntimeEngine) throws {
+  func installsOnlyBinariesThatTheMinorCalls(_ minor: Minor, _ engine: RuntimeEngine) throws {
     var fixture = engine == .crio ? Fixture.crio(minor, handlers: []) : Fixture(minor)
     fixture.cluster.hosts[2].runtime.engine = engine
     fixture.supplied = ["cri-dockerd"]

@@ -23,7 +23,7 @@ import Values
     RegistrySpec(
       name: "mirror.example:5000",
       caFile: "/ca.crt",
-      login: RegistryLogin(username: "puller", passwordFile: "/p")
+      login: RegistryCredentials(username: "puller", passwordFile: "/p")
     ), RegistrySpec(name: "plain.example:5000", protocol: .http),
   ]
   private static let password = "open sesame"
@@ -87,12 +87,13 @@ import Values
       (.docker, "/etc/docker/certs.d"),
     ]
   )
-  func caCertificatesAreWhereTheRuntimeExpectsThem(_ engine: RuntimeEngine, _ folder: String) throws
+  func caCertificatesAreWhereTheRuntimeExpectsThem(_ engine: RuntimeEngine, _ directory: String)
+    throws
   {
     let resources = try Self.fixture(engine).resources("gamma")
-    #expect(resources.text("\(folder)/mirror.example:5000/ca.crt") == "the authority\n")
+    #expect(resources.text("\(directory)/mirror.example:5000/ca.crt") == "the authority\n")
     let runtime = try Self.unit(engine.unit, resources)
-    #expect(!runtime.dependsOn.contains { $0.name.hasPrefix(folder) })
+    #expect(!runtime.dependsOn.contains { $0.name.hasPrefix(directory) })
   }
 
   @Test(arguments: RuntimeEngine.allCases)
@@ -133,19 +134,22 @@ import Values
 
   @Test(arguments: [
     (RegistrySpec(name: "a.b"), false),
-    (RegistrySpec(name: "a.b", login: RegistryLogin(username: "u", passwordFile: "/p")), false),
+    (
+      RegistrySpec(name: "a.b", login: RegistryCredentials(username: "u", passwordFile: "/p")),
+      false
+    ),
     (RegistrySpec(name: "a.b", caFile: "/ca.crt"), true),
     (RegistrySpec(name: "a.b", mirrors: [RegistryMirror(registry: "c.d")]), true),
     (RegistrySpec(name: "a.b", protocol: .http), true),
   ])
-  func containerdIsRestartedOnlyForTheFolder(_ registry: RegistrySpec, _ isRead: Bool) throws {
+  func containerdIsRestartedOnlyForTheDirectory(_ registry: RegistrySpec, _ isRead: Bool) throws {
     let path = "/etc/containerd/config.toml"
     let before = try Self.fixture(.containerd, Minor(1, 20), []).resources("gamma").text(path)
     let text = try Self.fixture(.containerd, Minor(1, 20), [registry]).resources("gamma").text(path)
     #expect((text != before) == isRead)
     let plugin = try TOMLTable(string: text)["plugins"]?.table?["io.containerd.grpc.v1.cri"]?.table
-    let folder = plugin?["registry"]?.table?["config_path"]?.string
-    #expect(folder == (isRead ? "/etc/containerd/certs.d" : nil))
+    let directory = plugin?["registry"]?.table?["config_path"]?.string
+    #expect(directory == (isRead ? "/etc/containerd/certs.d" : nil))
   }
 
   // MARK: CRI-O

@@ -37,7 +37,7 @@ import Values
   }
 
   @Test("the next run repairs a reload without rc.eos, and keeps all data")
-  func isMended() async throws {
+  func isRepaired() async throws {
     let box = try await SwitchBox(.dash)
     let desired = try box.desired()
     try await box.apply(desired)
@@ -89,9 +89,9 @@ import Values
   @Test("the boot script of a switch passes shellcheck")
   func shellcheck() async throws {
     let resources = try Fixture.eos().resources("veos-b")
-    let program = resources.text("/mnt/flash/kubernetes/boot/restore")
-    #expect(try await ShellText.complaints(about: program) == [] && program.count > 1000)
-    #expect(!program.contains("PRIVATE KEY"))
+    let script = resources.text("/mnt/flash/kubernetes/boot/restore")
+    #expect(try await ShellText.complaints(about: script) == [] && script.count > 1000)
+    #expect(!script.contains("PRIVATE KEY"))
   }
 }
 
@@ -207,7 +207,7 @@ struct SwitchBox {
     for (digest, text) in digests where !cached.output.contains(digest.hex) {
       try sandbox.write(text, to: "\(Self.records)/cache/\(digest.hex)")
     }
-    let program = HostScript.apply(
+    let script = HostScript.apply(
       ApplyRequest(
         cluster: "demo",
         host: "veos-b",
@@ -217,7 +217,7 @@ struct SwitchBox {
         manifest: try manifest()
       )
     )
-    let result = try await sandbox.run(program)
+    let result = try await sandbox.run(script)
     guard result.exitCode == 0 else { throw Unexpected(result) }
   }
 

@@ -12,7 +12,7 @@ import Values
 /// Keys of the CRI-O project's repositories; gpg made these.
 @Suite struct RepositoryKeyTests {
   /// Signs CRI-O up to 1.31, and is valid for ever.
-  private static let former = """
+  private static let previous = """
     -----BEGIN PGP PUBLIC KEY BLOCK-----
     Comment: made by gpg
 
@@ -41,8 +41,8 @@ import Values
 
   @Test("a host gets the key that signs the packages of its minor", arguments: [false, true])
   func severalKeys(isReversed: Bool) throws {
-    let keys = isReversed ? Self.present + Self.former : Self.former + Self.present
-    for (minor, key) in [(31, Self.former), (32, Self.present)] {
+    let keys = isReversed ? Self.present + Self.previous : Self.previous + Self.present
+    for (minor, key) in [(31, Self.previous), (32, Self.present)] {
       let apt = try Self.resources(minor, .apt, keys)
       #expect(apt.text(CRIOPackages.debKey) == key)
       #expect(try Self.resources(minor, .dnf, keys).text(CRIOPackages.rpmKey) == key)
@@ -51,7 +51,7 @@ import Values
     }
   }
 
-  @Test(arguments: [(former, "pkgs.k8s.io"), (present, "download.opensuse.org")])
+  @Test(arguments: [(previous, "pkgs.k8s.io"), (present, "download.opensuse.org")])
   func theKeyChoosesTheRepositoryOfOlderMinors(_ key: String, _ site: String) throws {
     let resources = try Self.resources(31, .apt, key)
     let source = resources.text("/etc/apt/sources.list.d/kubewright-cri-o.list")
@@ -61,9 +61,9 @@ import Values
   @Test(
     "without the key of a minor, nothing is rendered",
     arguments: [
-      (32, PackageManager.apt, former, "/v1.32/deb/Release.key"),
+      (32, PackageManager.apt, previous, "/v1.32/deb/Release.key"),
       (31, .apt, Fixture.key, "/v1.31/deb/Release.key"),
-      (32, .dnf, former, "/v1.32/rpm/repodata/repomd.xml.key"),
+      (32, .dnf, previous, "/v1.32/rpm/repodata/repomd.xml.key"),
     ]
   )
   func missingKey(_ minor: Int, _ manager: PackageManager, _ key: String, _ published: String) {

@@ -52,13 +52,13 @@ import Values
   }
 
   @Test(arguments: ["haproxy", "keepalived"], [219, 252])
-  func selinuxDoesNotConfineTheWayToTheAPI(program: String, systemd: Int) throws {
+  func selinuxDoesNotConfineTheWayToTheAPI(binary: String, systemd: Int) throws {
     var fixture = Self.withVirtualIP()
-    if program == "haproxy" { fixture.cluster.controlPlane = ControlPlaneSpec() }
+    if binary == "haproxy" { fixture.cluster.controlPlane = ControlPlaneSpec() }
     fixture.facts.systemdVersion = systemd
     func unit(of fixture: Fixture) throws -> File {
-      let files = try fixture.resources(program == "haproxy" ? "gamma" : "alpha").files
-      return try #require(files.first { $0.path.hasSuffix("/kubewright-\(program).service") })
+      let files = try fixture.resources(binary == "haproxy" ? "gamma" : "alpha").files
+      return try #require(files.first { $0.path.hasSuffix("/kubewright-\(binary).service") })
     }
     let plain = try unit(of: fixture)
     #expect(String(decoding: plain.bytes, as: UTF8.self).contains("\nExecStart=/bin/sh "))
@@ -69,7 +69,7 @@ import Values
     let commands = lines.filter { $0.hasPrefix("ExecStart=") || $0.hasPrefix("ExecReload=") }
     #expect(commands.count > 1 && commands.allSatisfy { $0.contains("=/usr/bin/env ") })
     #expect(lines.contains("NoNewPrivileges=true") == (systemd > 219))
-    #expect(file.former == (systemd > 219 ? [plain.content] : []))
+    #expect(file.previous == (systemd > 219 ? [plain.content] : []))
   }
 
   @Test(arguments: ["alpha", "gamma"], [219, 252])
@@ -86,7 +86,7 @@ import Values
     // Services that run already keep their units.
     for old in before where !old.path.contains("keepalived") && !old.path.contains("haproxy") {
       let new = try #require(after.first { $0.path == old.path })
-      #expect(new.content == old.content || new.former.contains(old.content))
+      #expect(new.content == old.content || new.previous.contains(old.content))
     }
   }
 
@@ -94,7 +94,7 @@ import Values
   func containerdIsLabeledIfItConfinesPods(hasSELinux: Bool, confines: Bool) throws {
     var fixture = Fixture(Minor(1, 34))
     if hasSELinux { fixture.facts.paths.append("/sys/fs/selinux") }
-    fixture.supplied = ProjectContainerd.programs
+    fixture.supplied = UpstreamContainerd.binaries
     fixture.cluster.hosts[2].runtime.containerd.source = .project
     fixture.cluster.hosts[2].runtime.containerd.config = [
       "plugins": ["io.containerd.grpc.v1.cri": ["enable_selinux": .bool(confines)]]

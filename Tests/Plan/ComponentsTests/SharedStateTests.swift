@@ -22,11 +22,12 @@ import Values
       .replacing("/run/kubewright-operator", with: scratch.path + "/run")
   }
 
-  /// Uploads `text`, and makes it the version after `former`.
-  private func store(_ text: String, after former: Int) async throws -> Int32 {
+  /// Uploads `text`, and makes it the version after `previous`.
+  private func store(_ text: String, after previous: Int) async throws -> Int32 {
     let upload = SharedStateScripts.upload(of: Digest(of: text))
     try scratch.write(text, to: String(upload.split(separator: "/").last ?? ""))
-    return try await run(SharedStateScripts.commit(upload, as: former + 1, after: former)).exitCode
+    return try await run(SharedStateScripts.commit(upload, as: previous + 1, after: previous))
+      .exitCode
   }
 
   @Test("of two operators who store the same version, the first wins")

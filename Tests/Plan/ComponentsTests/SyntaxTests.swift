@@ -12,7 +12,7 @@ import Values
 /// Other programs read what we write: python3's parsers, shellcheck, systemd.
 @Suite(.needsLinux, .needsPackages) struct SyntaxTests {
   @Test func documentsParse() throws {
-    try Tool.withFolder { folder in
+    try Tool.withDirectory { directory in
       var count = 0
       for minor in Catalog.standard.minors {
         for (host, resources) in try Fixture(minor).everything() {
@@ -24,17 +24,17 @@ import Values
             count += 1
             try Tool.write(
               String(decoding: file.bytes, as: UTF8.self),
-              to: "\(folder)/\(count).\(kind)"
+              to: "\(directory)/\(count).\(kind)"
             )
           }
           for object in ClusterObjects.all(Fixture(minor).cluster) where host == "alpha" {
             count += 1
-            try Tool.write(object.content.json, to: "\(folder)/\(count).conflist")
+            try Tool.write(object.content.json, to: "\(directory)/\(count).conflist")
           }
         }
       }
-      try Tool.write(Self.reader, to: "\(folder)/read.py")
-      let result = try Tool.shell("python3 \(folder)/read.py \(folder)")
+      try Tool.write(Self.reader, to: "\(directory)/read.py")
+      let result = try Tool.shell("python3 \(directory)/read.py \(directory)")
       #expect(result.output == "\(count) read\n")
       #expect(result.code == 0)
     }
@@ -79,11 +79,11 @@ import Values
       for host in hosts {
         let script = try fixture.resources(host).text("/usr/local/libexec/kubewright-network")
         #expect(script.hasPrefix("#!/bin/sh\n"))
-        try Tool.withFolder { folder in
-          try Tool.write(script, to: "\(folder)/network")
+        try Tool.withDirectory { directory in
+          try Tool.write(script, to: "\(directory)/network")
           let result = try Tool.shell(
-            "shellcheck -s sh \(folder)/network && dash -n \(folder)/network "
-              + "&& busybox sh -n \(folder)/network"
+            "shellcheck -s sh \(directory)/network && dash -n \(directory)/network "
+              + "&& busybox sh -n \(directory)/network"
           )
           #expect(result.output.isEmpty && result.code == 0, "\(host): \(result.output)")
         }
@@ -93,7 +93,7 @@ import Values
 
   @Test func systemdTakesTheUnits() throws {
     for (host, resources) in try Fixture().everything() {
-      try Tool.withFolder { folder in
+      try Tool.withDirectory { directory in
         var names: [String] = []
         for file in resources.files where file.path.hasSuffix(".service") {
           // The programs are not on this machine; the rest of the line is what matters.
@@ -101,14 +101,14 @@ import Values
             .replacing("=/usr/local/bin/", with: "=/bin/true ")
             .replacing("=/usr/local/libexec/kubewright-network", with: "=/bin/true")
             .replacing("User=etcd", with: "User=root").replacing("Group=etcd", with: "Group=root")
-          let name = "\(folder)/\(file.path.split(separator: "/").last ?? "")"
+          let name = "\(directory)/\(file.path.split(separator: "/").last ?? "")"
           try Tool.write(text, to: name)
           names.append(name)
         }
         let result = try Tool.shell(
           "systemd-analyze verify --man=no \(names.joined(separator: " "))"
         )
-        let said = result.output.split(separator: "\n").filter { $0.contains(folder) }
+        let said = result.output.split(separator: "\n").filter { $0.contains(directory) }
         #expect(said.isEmpty, "\(host): \(result.output)")
       }
     }
@@ -142,7 +142,7 @@ import Values
     let unit = UnitFile(name: "x.service", description: "x", command: words)
     #expect(UnitFile.command(in: unit.text) == words)
     let servers = ServerCommand.all(in: try Fixture().resources("alpha"))
-    #expect(servers.map(\.program) == ServerProgram.allCases)
+    #expect(servers.map(\.component) == KubernetesComponent.allCases)
     #expect(
       servers.allSatisfy {
         $0.arguments.contains {

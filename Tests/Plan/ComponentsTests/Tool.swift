@@ -14,10 +14,10 @@ enum Tool {
   }
 
   /// Runs `body` with a directory of its own that goes afterwards.
-  static func withFolder<Result>(_ body: (String) throws -> Result) throws -> Result {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    return try body(folder.path)
+  static func withDirectory<Result>(_ body: (String) throws -> Result) throws -> Result {
+    let directory = try Scratch()
+    defer { directory.remove() }
+    return try body(directory.path)
   }
 
   static func write(_ text: String, to path: String) throws {

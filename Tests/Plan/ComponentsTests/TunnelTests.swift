@@ -119,7 +119,7 @@ import Values
     #expect(unit.contains("\nBefore=\(units).service\n"))
   }
 
-  @Test mutating func aFormerTunnelStaysClosedWhileItListens() throws {
+  @Test mutating func aPreviousTunnelStaysClosedWhileItListens() throws {
     fixture.cluster.network.flannelBackend = .hostGateway
     #expect(try !script().contains(Self.drop))
     fixture.facts.guardedPorts = [8472]
@@ -127,10 +127,10 @@ import Values
   }
 
   @Test mutating func onlyNewLimitsAreNamed() throws {
-    let former = try script()
+    let previous = try script()
     fixture.cluster.network.clusterPorts = [ClusterPort(9100...9100)]
     let host = try #require(fixture.cluster.hosts.first { $0.name == "gamma" })
-    let ports: [String] = fixture.cluster.newlyClosedPorts(of: host, after: former).map {
+    let ports: [String] = fixture.cluster.newlyClosedPorts(of: host, after: previous).map {
       $0.range()
     }
     #expect(ports == ["9100"])

@@ -12,7 +12,7 @@ import Values
 /// User data of EC2 instances, and what they do at boot.
 @Suite(.needsRoot) struct UserDataTests {
   private static let digest = Digest(of: "x")
-  private static let download = UserData.Program.download(
+  private static let download = UserData.BinarySource.download(
     url: "http://mirror/kubewright",
     digest: digest
   )
@@ -36,7 +36,7 @@ import Values
       for: fixture.cluster.hosts[0],
       of: fixture.cluster,
       membership,
-      program: download,
+      binary: download,
       registryFiles: RegistryFiles(authorities: ["r.example.com:5000": "certificate\n"])
     ).cloudConfig
   }
@@ -65,17 +65,18 @@ import Values
     let fixture = Self.fixture()
     let text = try Self.userData(fixture)
     let files = try await Self.files(text)
-    let folder = "/var/lib/kubewright/boot"
+    let directory = "/var/lib/kubewright/boot"
     #expect(
       Set(files.keys) == [
-        "\(folder)/cluster.yaml 0600", "\(folder)/program 0600", "\(folder)/registry-1.crt 0600",
+        "\(directory)/cluster.yaml 0600", "\(directory)/program 0600",
+        "\(directory)/registry-1.crt 0600",
         "/var/lib/cloud/scripts/per-boot/kubewright 0700",
       ]
     )
-    #expect(files["\(folder)/registry-1.crt 0600"] == "certificate\n")
+    #expect(files["\(directory)/registry-1.crt 0600"] == "certificate\n")
     #expect(files["/var/lib/cloud/scripts/per-boot/kubewright 0700"] == UserData.bootScript)
 
-    let result = SpecReader.read(text: files["\(folder)/cluster.yaml 0600"] ?? "", file: "c")
+    let result = SpecReader.read(text: files["\(directory)/cluster.yaml 0600"] ?? "", file: "c")
     #expect(result.diagnostics == [])
     let spec = try #require(result.spec)
     let membership = try #require(fixture.membership)
@@ -84,7 +85,7 @@ import Values
     #expect(eks.certificateAuthority == membership.authority && eks.maxPods == 20)
     #expect(eks.serviceCIDR == membership.serviceNetwork && eks.authenticator == .kubewright)
     #expect(spec.artifacts.sources == [.mirror("https://mirror.example.com"), .published])
-    #expect(spec.registries[0].caFile == "\(folder)/registry-1.crt")
+    #expect(spec.registries[0].caFile == "\(directory)/registry-1.crt")
     #expect(spec.hosts[0].ssh == nil && spec.hosts[0].labels == fixture.cluster.hosts[0].labels)
     // EC2 accepts 16384, and counts compressed data.
     #expect(text.utf8.count < 8192, "\(text.utf8.count)")
@@ -93,25 +94,27 @@ import Values
   @Test("they contain no passwords, and need a source of downloads")
   func refusals() throws {
     var fixture = Self.fixture()
-    fixture.cluster.registries[0].login = RegistryLogin(username: "me", passwordFile: "/secret")
+    fixture.cluster.registries[0].login = RegistryCredentials(
+      username: "me",
+      passwordFile: "/secret"
+    )
     let secret = #expect(throws: Failure.self) { try Self.userData(fixture) }
     #expect(secret?.what.contains("password") == true)
     fixture = Self.fixture()
-    fixture.cluster.artifacts.sources = [.build, .folder("/opt")]
+    fixture.cluster.artifacts.sources = [.build, .directory("/opt")]
     let nowhere = #expect(throws: Failure.self) { try Self.userData(fixture) }
     #expect(nowhere?.remedy?.contains("mirror") == true)
   }
 
   // MARK: The boot script
 
-  private static let program = "#!/bin/sh\necho \"$*\" >>/stub/calls\nexit \"$(cat /stub/code)\"\n"
-  private static let folder = HostScript.bootFolder
+  private static let binary = "#!/bin/sh\necho \"$*\" >>/stub/calls\nexit \"$(cat /stub/code)\"\n"
+  private static let directory = HostScript.bootDirectory
 
   /// A host with a web server's answer in /mirror/kubewright.
-  private static func host(_ source: String, serves text: String = program) async throws -> Sandbox
-  {
+  private static func host(_ source: String, serves text: String = binary) async throws -> Sandbox {
     let sandbox = try await Sandbox()
-    try sandbox.write(source + "\n", to: "\(folder)/program")
+    try sandbox.write(source + "\n", to: "\(directory)/program")
     try sandbox.write(text, to: "/mirror/kubewright")
     try sandbox.write("0", to: "/stub/code")
     try sandbox.write("#!/bin/sh\necho wait >>/stub/calls\n", to: "/stub/sleep", mode: 0o755)
@@ -134,11 +137,11 @@ import Values
     (sandbox.text(of: "/stub/calls") ?? "").split(separator: "\n").map(String.init)
   }
 
-  private static let up = "up --yes --no-verify --patience 300 -f \(folder)/cluster.yaml"
+  private static let up = "up --yes --no-verify --patience 300 -f \(directory)/cluster.yaml"
 
   @Test("an instance downloads the program once, and runs it at every boot")
   func boots() async throws {
-    let source = "http://mirror/kubewright \(Digest(of: Self.program))"
+    let source = "http://mirror/kubewright \(Digest(of: Self.binary))"
     let sandbox = try await Self.host(source)
     for _ in 1...2 {
       let result = try await sandbox.run(UserData.bootScript)
@@ -154,7 +157,7 @@ import Values
   )
   func fails(_ code: Int32, _ times: Int) async throws {
     let sandbox = try await Self.host("/usr/local/bin/kubewright")
-    try sandbox.write(Self.program, to: "/local/bin/kubewright", mode: 0o755)
+    try sandbox.write(Self.binary, to: "/local/bin/kubewright", mode: 0o755)
     try sandbox.write("\(code)", to: "/stub/code")
     let result = try await sandbox.run(UserData.bootScript)
     #expect(result.exitCode == code && result.error.contains("exit code \(code)"))
@@ -163,11 +166,11 @@ import Values
 
   @Test("a program with another digest is not run")
   func tampered() async throws {
-    let source = "http://mirror/kubewright \(Digest(of: Self.program))"
-    let sandbox = try await Self.host(source, serves: Self.program + "evil\n")
+    let source = "http://mirror/kubewright \(Digest(of: Self.binary))"
+    let sandbox = try await Self.host(source, serves: Self.binary + "evil\n")
     let result = try await sandbox.run(UserData.bootScript)
     #expect(result.exitCode == 1 && result.error.contains("has the SHA-256 digest"))
-    #expect(Self.calls(sandbox) == ["wait"] && !sandbox.exists("\(Self.folder)/kubewright.new"))
+    #expect(Self.calls(sandbox) == ["wait"] && !sandbox.exists("\(Self.directory)/kubewright.new"))
   }
 
   @Test("a program that the image lacks is named")

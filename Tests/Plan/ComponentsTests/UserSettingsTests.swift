@@ -13,9 +13,9 @@ import Values
 struct UserSettingsTests {
   private var fixture = Fixture(KubernetesVersion(1, 34, 3))
 
-  private func words(of program: String) throws -> [String] {
+  private func words(of component: String) throws -> [String] {
     UnitFile.command(
-      in: try fixture.resources("alpha").text("/etc/systemd/system/\(program).service")
+      in: try fixture.resources("alpha").text("/etc/systemd/system/\(component).service")
     )
   }
 
@@ -33,13 +33,13 @@ struct UserSettingsTests {
     #expect(try words(of: "etcd").last == "--log-outputs=stdout,stderr")
   }
 
-  @Test mutating func gatesReachEveryProgramBesideOurOwn() throws {
+  @Test mutating func featureGatesReachEveryComponent() throws {
     fixture = Fixture(KubernetesVersion(1, 20, 2))
     fixture.haveBothFamilies()
     fixture.cluster.kubernetes.featureGates = ["TTLAfterFinished": true]
-    for program in ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] {
+    for component in ["kube-apiserver", "kube-controller-manager", "kube-scheduler"] {
       #expect(
-        try words(of: program).filter { $0.hasPrefix("--feature-gates") }
+        try words(of: component).filter { $0.hasPrefix("--feature-gates") }
           == ["--feature-gates=IPv6DualStack=true,TTLAfterFinished=true"]
       )
     }
@@ -53,10 +53,10 @@ struct UserSettingsTests {
 
   @Test mutating func anExternalCloudProviderIsForKubeletsAndControllers() throws {
     fixture.cluster.kubernetes.cloudProvider = .external
-    let programs = try ServerProgram.allCases.filter {
+    let components = try KubernetesComponent.allCases.filter {
       try words(of: $0.rawValue).contains("--cloud-provider=external")
     }
-    #expect(programs == [.controllerManager, .kubelet])
+    #expect(components == [.controllerManager, .kubelet])
   }
 
   @Test mutating func oneEvictionThresholdKeepsTheOthersAndNullRemoves() throws {
@@ -126,10 +126,10 @@ struct UserSettingsTests {
 
   /// Any other flag of ours needs a decision when it is added: users can replace it.
   @Test func usersCanReplaceOnlyTheseFlagsOfOurs() throws {
-    let programs = ServerProgram.allCases.filter { $0 != .proxy }
+    let components = KubernetesComponent.allCases.filter { $0 != .proxy }
       .map { ($0.rawValue, SettingNames.flags($0)) }
-    let open = try (programs + [("etcd", .etcdFlags)]).flatMap { program, names in
-      try words(of: program).dropFirst().map { String($0.dropFirst(2).prefix { $0 != "=" }) }
+    let open = try (components + [("etcd", .etcdFlags)]).flatMap { component, names in
+      try words(of: component).dropFirst().map { String($0.dropFirst(2).prefix { $0 != "=" }) }
         .filter { names.setting($0)?.advice == nil }
     }
     #expect(
@@ -209,7 +209,7 @@ struct UserSettingsTests {
     )
     fixture.facts.subnets = [CIDR(base: IPAddress(raw: 0x0A00_0000), prefix: 24)]
     var proxy = HTTPProxySpec(url: "http://proxy:3128")
-    proxy.login = RegistryLogin(username: "a@b", passwordFile: "/secret")
+    proxy.login = RegistryCredentials(username: "a@b", passwordFile: "/secret")
     proxy.noProxy = [".example.com"]
     fixture.cluster.network.httpProxy = proxy
     var context = fixture.context("gamma")

@@ -86,7 +86,7 @@ extension JoinDiagnosisTests {
     )
     found.kubelet.properties = ["LoadState": "loaded", "ActiveState": "active"]
     found.runtime.properties = found.kubelet.properties
-    found.hasCNIFolder = true
+    found.hasCNIDirectory = true
     found.cniFiles = ["10-aws.conflist"]
     return found
   }

@@ -67,7 +67,7 @@ import Values
         ("port", "refuses connections", { $0.endpoint = "https://127.0.0.2:1" }),
         (
           "authority", "is not signed by the cluster's certificate authority",
-          { $0.authorityPath = "\(host.server.folder)/other-ca.crt" }
+          { $0.authorityPath = "\(host.server.directory)/other-ca.crt" }
         ),
         ("no authority", "certificate authority is missing", { $0.authorityPath = "/nonexistent" }),
         ("no text", "has no certificate", { $0.authorityPath = empty }),
@@ -215,8 +215,8 @@ import Values
       runtimeUnit: "crio.service"
     )
     #expect(probe.endpointHost == "a.gr7.us-west-2.eks.amazonaws.com")
-    #expect(probe.program.contains("node=a%2f..%2fb\n"))
-    #expect(try await ShellText.complaints(about: probe.program) == [])
+    #expect(probe.script.contains("node=a%2f..%2fb\n"))
+    #expect(try await ShellText.complaints(about: probe.script) == [])
   }
 
   @Test("incomplete output is an error, and the parser survives random changes")

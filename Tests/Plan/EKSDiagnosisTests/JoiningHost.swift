@@ -69,16 +69,16 @@ struct JoiningHost {
     JoinProbe(
       cluster: "prod",
       endpoint: "https://127.0.0.2:\(server.port)",
-      authorityPath: "\(server.folder)/ca.crt",
+      authorityPath: "\(server.directory)/ca.crt",
       credentialCommand: ["sh", "\(scratch.path)/credential", "a b"],
       credentialEnvironment: [
-        "CURL_CA_BUNDLE": "\(server.folder)/ca.crt", "SECRET_KEY": "KEYSECRET'$(x)",
+        "CURL_CA_BUNDLE": "\(server.directory)/ca.crt", "SECRET_KEY": "KEYSECRET'$(x)",
         "NOT A NAME": "x",
         "AWS_EC2_METADATA_SERVICE_ENDPOINT": "https://127.0.0.2:\(server.port)/metadata",
       ],
       nodeName: "node-a",
       runtimeUnit: "crio.service",
-      cniFolder: "\(scratch.path)/net.d"
+      cniDirectory: "\(scratch.path)/net.d"
     )
   }
 
@@ -96,14 +96,14 @@ struct JoiningHost {
 
   /// Runs the probe's script over standard input, as a transport does.
   func run(_ probe: JoinProbe, _ userland: Userland) async throws -> Command.Result {
-    try await run(probe.program, userland)
+    try await run(probe.script, userland)
   }
 
-  func run(_ program: String, _ userland: Userland) async throws -> Command.Result {
+  func run(_ script: String, _ userland: Userland) async throws -> Command.Result {
     let words =
       ["env", "-i", "HOME=/nonexistent", "https_proxy=http://127.0.0.1:9"]
       + ["PATH=\(scratch.path)/bin:/usr/sbin:/usr/bin:/sbin:/bin"] + userland.shell
-    return try await Command.run(words, input: program)
+    return try await Command.run(words, input: script)
   }
 
   func findings(_ probe: JoinProbe, _ userland: Userland) async throws -> [Failure] {
@@ -119,7 +119,7 @@ struct JoiningHost {
   /// Its certificate is valid for 127.0.0.2, has another name at 127.0.0.1, and has expired at
   /// 127.0.0.3.
   static func with(_ body: (JoiningHost) async throws -> Void) async throws {
-    try await TLSServer.with(certificates: certificates, program: answers) { server in
+    try await TLSServer.with(certificates: certificates, script: answers) { server in
       try await body(try JoiningHost(server))
     }
   }

@@ -96,8 +96,8 @@ import Values
       #expect(found.count == 1 && found[0].what.contains("does not answer"), "\(found)")
       let asked = try host.scratch.text(of: "asked").split(separator: "\n")
       #expect(asked.count == 1 && asked[0].contains("-m 5 "), "\(asked)")
-      let folder = try host.scratch.text(of: "folders").split(separator: "\n")[0]
-      #expect(try await Command.run("test", "-e", String(folder)).exitCode != 0)
+      let directory = try host.scratch.text(of: "folders").split(separator: "\n")[0]
+      #expect(try await Command.run("test", "-e", String(directory)).exitCode != 0)
     }
   }
 
@@ -111,7 +111,7 @@ import Values
 
   @Test("shellcheck accepts the script")
   func shellcheck() async throws {
-    let program = JoinDiagnosisTests.expected.probe.links(authority: "a\nb\n")
-    #expect(try await ShellText.complaints(about: program) == [])
+    let script = JoinDiagnosisTests.expected.probe.links(authority: "a\nb\n")
+    #expect(try await ShellText.complaints(about: script) == [])
   }
 }

@@ -15,11 +15,11 @@ struct AdviceTests {
   }
 
   @Test(arguments: RuleTests.cases + RuleTests.general)
-  func anEmptyPlanIsNeverRecommended(_ sickness: RuleTests.Case) {
-    var patient = Patient()
-    sickness.harm(&patient)
-    patient.evidence.planned = PlannedChanges(hosts: [], skipped: [], hasObjects: false)
-    for finding in patient.findings
+  func anEmptyPlanIsNeverRecommended(_ faultCase: RuleTests.Case) {
+    var fixture = ClusterFixture()
+    faultCase.injectFault(&fixture)
+    fixture.evidence.planned = PlannedChanges(hosts: [], skipped: [], hasObjects: false)
+    for finding in fixture.findings
     where finding.severity == .broken && finding.rule != EtcdAlarm.name {
       #expect(!Self.recommendsUp(finding) && !finding.remedies.isEmpty)
     }
@@ -29,25 +29,25 @@ struct AdviceTests {
   func upRepairsAServiceOnlyIfItChangesItsHost(hosts: [String], hasObjects: Bool, helps: Bool)
     throws
   {
-    var patient = Patient()
-    patient.say("b", "unit kubelet.service failed unknown")
-    #expect(patient.evidence.recommendsUp)
-    patient.evidence.planned = PlannedChanges(hosts: hosts, skipped: [], hasObjects: hasObjects)
-    #expect(Self.recommendsUp(try #require(patient.findings.first)) == helps)
+    var fixture = ClusterFixture()
+    fixture.say("b", "unit kubelet.service failed unknown")
+    #expect(fixture.evidence.recommendsUp)
+    fixture.evidence.planned = PlannedChanges(hosts: hosts, skipped: [], hasObjects: hasObjects)
+    #expect(Self.recommendsUp(try #require(fixture.findings.first)) == helps)
   }
 
   @Test(arguments: [(Failure.Kind.forbidden, false), (.unauthenticated, false), (.deadline, true)])
   func aKubeletThatAnswersHasAnOpenPort(kind: Failure.Kind, blamesPort: Bool) {
-    var patient = Patient()
-    patient["b"].node?.proxyError = Failure(kind, "no")
-    #expect(patient.findings.text.contains("open its port") == blamesPort)
+    var fixture = ClusterFixture()
+    fixture["b"].node?.proxyError = Failure(kind, "no")
+    #expect(fixture.findings.text.contains("open its port") == blamesPort)
   }
 
   @Test(arguments: [true, false]) func aFreshLeaseProvesThatTheMachineRuns(renews: Bool) {
-    var patient = Patient()
-    patient["b"].answer = .failed(Failure(.unreachable, "no route"))
-    patient["b"].renewsLease = renews
-    let text = patient.findings.text
+    var fixture = ClusterFixture()
+    fixture["b"].answer = .failed(Failure(.unreachable, "no route"))
+    fixture["b"].renewsLease = renews
+    let text = fixture.findings.text
     #expect(text.contains("fix: if it has another address now, correct ssh.address") == renews)
     #expect(
       text.contains("start the machine") != renews && text.contains("if it is lost") != renews
@@ -55,15 +55,15 @@ struct AdviceTests {
   }
 
   @Test func lostLayersLeadToARebuild() {
-    var patient = Patient()
+    var fixture = ClusterFixture()
     let pod = StuckPod(
       [:],
       reason: "FailedCreatePodSandBox",
       message: "failed to stat parent: no file"
     )
-    patient["b"].node?.stuckPods = [pod]
+    fixture["b"].node?.stuckPods = [pod]
     #expect(
-      patient.findings.first?.remedies.first?.hasSuffix("`kubewright up --rebuild b`") == true
+      fixture.findings.first?.remedies.first?.hasSuffix("`kubewright up --rebuild b`") == true
     )
   }
 
@@ -76,7 +76,7 @@ struct AdviceTests {
       [0:0] -A FORWARD -p tcp --dport 53 -j DROP
       [9:0] -A FORWARD -p udp --dport 53 -j DROP
       """
-    let evidence = Patient().evidence
+    let evidence = ClusterFixture().evidence
     let script =
       HostSample.script(forChangesOn: evidence.hosts[0].spec, in: evidence.cluster)
       .replacing(/\nchanges [^\n]*\n$/, with: "\n")
@@ -86,40 +86,40 @@ struct AdviceTests {
   }
 
   @Test(arguments: ["b", "c"]) func aMemberOfEtcdGetsNoNewSystem(host: String) {
-    var patient = Patient(workers: ["b"])
-    patient.say(host, "unit kubelet.service failed unknown")
-    #expect(patient.findings.text.contains("up --rebuild \(host)"))
-    #expect(patient.findings.text.contains("reset --host") == (host == "b"))
+    var fixture = ClusterFixture(workers: ["b"])
+    fixture.say(host, "unit kubelet.service failed unknown")
+    #expect(fixture.findings.text.contains("up --rebuild \(host)"))
+    #expect(fixture.findings.text.contains("reset --host") == (host == "b"))
   }
 
   @Test func aFailedRunStillHasToFinishItsWork() {
-    var patient = Patient()
-    patient.api?.missingObjects = ["service/kube-dns"]
-    patient.evidence.unrepaired = [nil]
-    patient.evidence.planned = PlannedChanges(hosts: [], skipped: [], hasObjects: true)
-    #expect(patient.findings.map(Self.recommendsUp) == [true])
+    var fixture = ClusterFixture()
+    fixture.api?.missingObjects = ["service/kube-dns"]
+    fixture.evidence.unrepaired = [nil]
+    fixture.evidence.planned = PlannedChanges(hosts: [], skipped: [], hasObjects: true)
+    #expect(fixture.findings.map(Self.recommendsUp) == [true])
   }
 
   @Test func adviceExplainsFailedChecks() {
-    var patient = Patient()
-    patient.failChecks(on: "b")
-    patient.say("c", "disk /x 1 rw 4096 1000000 50000 0 0")
-    #expect(patient.findings.explaining("").map(\.rule) == ["checks-failed", "disk-full"])
+    var fixture = ClusterFixture()
+    fixture.failChecks(on: "b")
+    fixture.say("c", "disk /x 1 rw 4096 1000000 50000 0 0")
+    #expect(fixture.findings.explaining("").map(\.rule) == ["checks-failed", "disk-full"])
   }
 
   @Test func aFullDiskIsSearchedFromItsRoot() {
-    var patient = Patient()
-    patient.say("b", "disk /var/lib/kubelet 7 rw 4096 1000000 0 0 0\nroot 7 /var")
-    #expect(patient.findings.text.contains("du -x -m -d 3 /var |"))
+    var fixture = ClusterFixture()
+    fixture.say("b", "disk /var/lib/kubelet 7 rw 4096 1000000 0 0 0\nroot 7 /var")
+    #expect(fixture.findings.text.contains("du -x -m -d 3 /var |"))
   }
 
   @Test func aStoppedProcessComesFirst() {
-    var patient = Patient()
-    patient["b"].node?.waitingPods = ["shop/web-1"]
-    patient["b"].changes = HostChanges([
+    var fixture = ClusterFixture()
+    fixture["b"].node?.waitingPods = ["shop/web-1"]
+    fixture["b"].changes = HostChanges([
       "frozen 77 dbus-daemon", "frozen 1 systemd", "frozen $(x) y",
     ])
-    #expect(patient.findings.first?.remedies.first == "on b, run `kill -CONT 77`")
+    #expect(fixture.findings.first?.remedies.first == "on b, run `kill -CONT 77`")
   }
 
   @Test(
@@ -158,7 +158,11 @@ struct AdviceTests {
   func onlyWhatNamesTheClusterBlocksIt(lines: [String], command: String?) throws {
     let words = lines.map { $0.split(separator: " ").map(String.init) }
     let subnet = try #require(CIDR("10.244.2.0/24"))
-    let found = TrafficBlock.all(in: words, of: Patient().evidence.cluster, subnets: [subnet])
+    let found = TrafficBlock.all(
+      in: words,
+      of: ClusterFixture().evidence.cluster,
+      subnets: [subnet]
+    )
     #expect(found.map(\.command) == [command].compactMap(\.self))
   }
 
@@ -166,13 +170,13 @@ struct AdviceTests {
     ("a", ["traffic-blocked a", "kubelet-unreachable b"]), ("b", ["kubelet-unreachable b"]),
   ])
   func aBlockAtEitherEndComesFirst(host: String, found: [String]) {
-    var patient = Patient()
-    patient[host].changes = HostChanges([
+    var fixture = ClusterFixture()
+    fixture[host].changes = HostChanges([
       "network filter iptables raw OUTPUT -p tcp --dport 10250 -j DROP"
     ])
-    #expect(patient.findings.isEmpty)
-    patient["b"].node?.proxyError = Failure(.deadline, "no answer")
-    #expect(patient.findings.map { "\($0.rule) \($0.host ?? "")" } == found)
-    #expect(patient.findings.first?.remedies.first?.contains("iptables -w -t raw -D") == true)
+    #expect(fixture.findings.isEmpty)
+    fixture["b"].node?.proxyError = Failure(.deadline, "no answer")
+    #expect(fixture.findings.map { "\($0.rule) \($0.host ?? "")" } == found)
+    #expect(fixture.findings.first?.remedies.first?.contains("iptables -w -t raw -D") == true)
   }
 }

@@ -11,16 +11,16 @@ import Values
 /// What stands beside a finding, whatever rule has made it.
 struct ContextTests {
   @Test func aBrokenPartHasWhatDiffersOnItsHost() {
-    var patient = Patient()
-    patient.say("b", "unit kubelet.service inactive unknown\ngone /etc/a")
-    patient["b"].recordedFacts = HostFacts(hostname: "b", kernel: "6.1", swaps: [])
-    patient["b"].facts = HostFacts(hostname: "b", kernel: "7.2", swaps: ["/swap"])
-    patient["b"].changes = HostChanges([
+    var fixture = ClusterFixture()
+    fixture.say("b", "unit kubelet.service inactive unknown\ngone /etc/a")
+    fixture["b"].recordedFacts = HostFacts(hostname: "b", kernel: "6.1", swaps: [])
+    fixture["b"].facts = HostFacts(hostname: "b", kernel: "7.2", swaps: ["/swap"])
+    fixture["b"].changes = HostChanges([
       "edited /etc/b", "package 300 runc", "failed kubelet.service", "failed data.mount",
     ])
-    #expect(patient.evidence.suspects == ["b"])
+    #expect(fixture.evidence.suspects == ["b"])
     #expect(
-      patient.findings.map(\.evidence) == [
+      fixture.findings.map(\.evidence) == [
         [
           "gone since the last `up`: /etc/a", "its swap is on, and was off at the last `up`",
           "changed since the last `up`: /etc/b", "changed packages: runc (5 minutes ago)",
@@ -31,62 +31,62 @@ struct ContextTests {
   }
 
   @Test func aFindingWithoutAHostHasWhatDiffersOnTheServers() {
-    var patient = Patient()
-    patient.api?.leases = ["kube-scheduler": 900]
-    for host in ["a", "b"] { patient[host].changes = HostChanges(["edited /etc/\(host)"]) }
+    var fixture = ClusterFixture()
+    fixture.api?.leases = ["kube-scheduler": 900]
+    for host in ["a", "b"] { fixture[host].changes = HostChanges(["edited /etc/\(host)"]) }
     #expect(
-      patient.findings.first?.evidence.dropFirst() == ["a: changed since the last `up`: /etc/a"]
+      fixture.findings.first?.evidence.dropFirst() == ["a: changed since the last `up`: /etc/a"]
     )
   }
 
   @Test(arguments: RuleTests.cases + RuleTests.general)
-  func afterAFailedUpNoRemedyIsOnlyAnotherUp(_ sickness: RuleTests.Case) {
-    var patient = Patient()
-    sickness.harm(&patient)
-    patient.evidence.unrepaired = ["a", "b", "c", nil]
+  func afterAFailedUpNoRemedyIsOnlyAnotherUp(_ faultCase: RuleTests.Case) {
+    var fixture = ClusterFixture()
+    faultCase.injectFault(&fixture)
+    fixture.evidence.unrepaired = ["a", "b", "c", nil]
     let undone = [ServiceMissing.name, AddonMissing.name, EtcdAlarm.name]
-    for finding in patient.findings
+    for finding in fixture.findings
     where finding.severity == .broken && !undone.contains(finding.rule) {
       #expect(finding.remedies.first?.hasPrefix("run `kubewright up`") == false)
     }
   }
 
   @Test(arguments: RuleTests.cases + RuleTests.general)
-  func aWayLeadsOnFromAnUpWithoutChanges(_ sickness: RuleTests.Case) {
-    var patient = Patient()
-    sickness.harm(&patient)
-    guard let first = patient.findings.first, first.severity == .broken else { return }
+  func aWayLeadsOnFromAnUpWithoutChanges(_ faultCase: RuleTests.Case) {
+    var fixture = ClusterFixture()
+    faultCase.injectFault(&fixture)
+    guard let first = fixture.findings.first, first.severity == .broken else { return }
     #expect(first.remedies.contains { $0 != first.repair })
   }
 
   @Test(arguments: [(1, true), (4, false)])
   func aKnownErrorOfARecentRunCounts(laterRuns: Int, counts: Bool) {
-    var patient = Patient()
-    patient.say("b", "unit containerd.service activating unknown")
-    patient["b"].logs["containerd.service"] =
+    var fixture = ClusterFixture()
+    fixture.say("b", "unit containerd.service activating unknown")
+    fixture["b"].logs["containerd.service"] =
       ["panic: invalid freelist page", "(exit)"]
       + (0..<laterRuns).flatMap { _ in ["panic: nil", "(exit)"] }
-    #expect(patient.findings.text.contains("is damaged") == counts)
+    #expect(fixture.findings.text.contains("is damaged") == counts)
   }
 
   @Test func onlyAWorkerIsRebuiltAndOnlyItsOwnFailureCounts() {
-    var patient = Patient(workers: ["b"])
-    patient.say("a", "unit kube-scheduler.service failed unknown")
-    patient.say("b", "unit kubelet.service failed unknown")
-    patient.evidence.unrepaired = ["b"]
-    let remedies = patient.findings.map(\.remedies)
+    var fixture = ClusterFixture(workers: ["b"])
+    fixture.say("a", "unit kube-scheduler.service failed unknown")
+    fixture.say("b", "unit kubelet.service failed unknown")
+    fixture.evidence.unrepaired = ["b"]
+    let remedies = fixture.findings.map(\.remedies)
     #expect(remedies.map { $0.joined().contains("up --rebuild") } == [false, true])
     #expect(remedies.map { $0.first?.contains("kubewright up") } == [true, false])
   }
 
   @Test(arguments: [("10.9.0.1", 1), ("10.0.0.53", 0), ("127.0.0.1", 0), ("10.96.0.10", 0)])
   func dnsPodsKeepTheNameServersOfTheirStart(used: String, count: Int) {
-    var (patient, facts) = (Patient(), HostFacts(hostname: "b"))
+    var (fixture, facts) = (ClusterFixture(), HostFacts(hostname: "b"))
     facts.setup = HostSetup()
     facts.setup?.podResolvers = [IPAddress(raw: 0x0A00_0035)]
-    patient["b"].facts = facts
-    patient.say("b", "dns-upstream \(used)")
-    #expect(patient.findings.count == count)
+    fixture["b"].facts = facts
+    fixture.say("b", "dns-upstream \(used)")
+    #expect(fixture.findings.count == count)
   }
 
   @Test(arguments: [("64Mi", true), ("1G", true), ("100m", false), ("4Mi", false), ("1000", false)])
@@ -101,7 +101,7 @@ struct ContextTests {
   func theScriptsFindChangedFiles(shell: [String]) async throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
-    let evidence = Patient().evidence
+    let evidence = ClusterFixture().evidence
     let seal = Digest(of: "file:\(scratch.path)/edited").short
     let script =
       HostSample.script(forLogsOf: [])

@@ -14,22 +14,22 @@ struct DiskMissingTests {
   }
 
   @Test func aLostDiskExplainsTheRestOfItsHost() {
-    var patient = Patient()
-    (patient["b"].recordedFacts, patient["b"].facts) = (mounted, mounted)
-    #expect(patient.findings.isEmpty)
-    patient["b"].facts?.disks = nil
-    patient.say("b", "unit kubelet.service failed unknown\ngone /var/lib/kubelet/config.yaml")
-    patient["b"].node?.isReady = false
-    #expect(patient.findings.map(\.title) == ["b: /var/lib/kubelet is not mounted"])
-    #expect(patient.findings.first?.remedies.first?.contains("mount /dev/sdb") == true)
-    #expect(patient.findings.first?.remedies.last?.contains(DataDisks.acceptance) == true)
+    var fixture = ClusterFixture()
+    (fixture["b"].recordedFacts, fixture["b"].facts) = (mounted, mounted)
+    #expect(fixture.findings.isEmpty)
+    fixture["b"].facts?.disks = nil
+    fixture.say("b", "unit kubelet.service failed unknown\ngone /var/lib/kubelet/config.yaml")
+    fixture["b"].node?.isReady = false
+    #expect(fixture.findings.map(\.title) == ["b: /var/lib/kubelet is not mounted"])
+    #expect(fixture.findings.first?.remedies.first?.contains("mount /dev/sdb") == true)
+    #expect(fixture.findings.first?.remedies.last?.contains(DataDisks.acceptance) == true)
   }
 
   @Test(arguments: [("kubelet.service", ["disk-missing"]), ("containerd.service", [])])
   func aLateMountBreaksOnlyTheServiceThatUsesIt(unit: String, rules: [String]) {
-    var patient = Patient()
-    patient["b"].facts = mounted
-    patient["b"].facts?.disks?.lateMounts = [unit: ["/var/lib/kubelet"]]
-    #expect(patient.findings.map(\.rule) == rules)
+    var fixture = ClusterFixture()
+    fixture["b"].facts = mounted
+    fixture["b"].facts?.disks?.lateMounts = [unit: ["/var/lib/kubelet"]]
+    #expect(fixture.findings.map(\.rule) == rules)
   }
 }

@@ -18,7 +18,7 @@ struct RestoreWebhookTests {
     ]
     let object: JSONValue = ["metadata": ["name": "policy"], "webhooks": [hook]]
     let text: String =
-      APIEvidence.Webhook.all(in: object, kind: "k").restoreObstacle(.step)?.description ?? ""
+      APIEvidence.Webhook.all(in: object, kind: "k").restoreBlocker(.step)?.description ?? ""
     #expect(text.contains("check.example") == blocks)
     #expect(text.contains("kubectl get -o yaml k/policy") == blocks)
   }

@@ -12,10 +12,10 @@ struct RuleTests {
   /// `found` has the rule and the host of each finding, and `?` after advice.
   struct Case: Sendable, CustomTestStringConvertible {
     let testDescription: String
-    let harm: @Sendable (inout Patient) -> Void
+    let injectFault: @Sendable (inout ClusterFixture) -> Void
 
-    init(_ found: String, _ harm: @escaping @Sendable (inout Patient) -> Void) {
-      (testDescription, self.harm) = (found, harm)
+    init(_ found: String, _ injectFault: @escaping @Sendable (inout ClusterFixture) -> Void) {
+      (testDescription, self.injectFault) = (found, injectFault)
     }
 
     init(_ found: String, b line: String) { self.init(found) { $0.say("b", line) } }
@@ -211,20 +211,20 @@ struct RuleTests {
     Case("") { $0.stick("shop", reason: "FailedMount") },
     Case("pods-stuck b?") { for name in ["a", "b"] { $0.stick(name, reason: "FailedMount") } },
     Case("node-agent-down b, node-not-ready b") {
-      $0.harm(agent: true, .failing)
+      $0.injectFault(agent: true, .failing)
       $0["b"].node?.isReady = false
       $0["b"].node?.lacksNetwork = true
     },
     Case("node-not-ready b") {
-      $0.harm(agent: true, .unready, for: 500)
+      $0.injectFault(agent: true, .unready, for: 500)
       $0["b"].node?.isReady = false
     },
-    Case("") { $0.harm(agent: true, .unready, for: 100) },
-    Case("node-agent-down b") { $0.harm(agent: true, .unready, for: 130) },
-    Case("system-pod-down b") { $0.harm(agent: false, .failing) },
-    Case("system-pod-down b?") { $0.harm(agent: false, .creating, for: 130) },
+    Case("") { $0.injectFault(agent: true, .unready, for: 100) },
+    Case("node-agent-down b") { $0.injectFault(agent: true, .unready, for: 130) },
+    Case("system-pod-down b") { $0.injectFault(agent: false, .failing) },
+    Case("system-pod-down b?") { $0.injectFault(agent: false, .creating, for: 130) },
     Case("sandbox-fails b") {
-      $0.harm(agent: false, .creating, for: 130)
+      $0.injectFault(agent: false, .creating, for: 130)
       $0.stick("kube-system")
     },
     Case("network-unavailable b") {
@@ -361,35 +361,35 @@ struct RuleTests {
   ]
 
   @Test(arguments: cases + general + operations) func theCauseIsNamedAndHidesItsConsequences(
-    _ sickness: Case
+    _ faultCase: Case
   ) {
-    var patient = Patient()
-    sickness.harm(&patient)
-    let found = patient.findings.map {
+    var fixture = ClusterFixture()
+    faultCase.injectFault(&fixture)
+    let found = fixture.findings.map {
       [$0.rule, $0.host].compactMap(\.self).joined(separator: " ")
         + ($0.severity == .advice ? "?" : "")
     }
-    #expect(found.joined(separator: ", ") == sickness.testDescription)
+    #expect(found.joined(separator: ", ") == faultCase.testDescription)
   }
 
-  @Test func damageIsMendedFromTheOtherMembersOrElseFromTheNewestSnapshot() {
-    var patient = Patient()
-    patient.damage("a")
+  @Test func damageIsRepairedFromTheOtherMembersOrElseFromTheNewestSnapshot() {
+    var fixture = ClusterFixture()
+    fixture.damage("a")
     #expect(
-      patient.findings.flatMap(\.remedies).map { $0.hasSuffix("from the other members") } == [true]
+      fixture.findings.flatMap(\.remedies).map { $0.hasSuffix("from the other members") } == [true]
     )
-    patient.damage("b")
-    patient.say("c", "unit etcd.service activating unknown")
-    patient["c"].member = .unasked
-    #expect(patient.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
-    patient.say("c", "written 900")
-    #expect(patient.findings.first?.remedies.first?.hasPrefix("restore the newest") == true)
-    for host in ["a", "b"] { patient.say(host, "written 800") }
-    #expect(patient.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
-    patient = Patient()
-    for host in ["a", "b", "c"] { patient.damage(host) }
+    fixture.damage("b")
+    fixture.say("c", "unit etcd.service activating unknown")
+    fixture["c"].member = .unasked
+    #expect(fixture.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
+    fixture.say("c", "written 900")
+    #expect(fixture.findings.first?.remedies.first?.hasPrefix("restore the newest") == true)
+    for host in ["a", "b"] { fixture.say(host, "written 800") }
+    #expect(fixture.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
+    fixture = ClusterFixture()
+    for host in ["a", "b", "c"] { fixture.damage(host) }
     #expect(
-      patient.findings.first?.description == """
+      fixture.findings.first?.description == """
         broken: a: etcd's database is damaged
             panic: freepages: failed to get all reachable pages
           fix: restore the newest snapshot, which is 90 s old: `kubewright restore --from a --snapshot /var/lib/etcd-snapshots/etcd-1.db`
@@ -406,89 +406,89 @@ struct RuleTests {
     ("containerd", "panic: runtime error (in go.etcd.io/bbolt.(*Cursor).search)", "is damaged"),
     ("kubelet", "checksum error", "restores its files"),
   ])
-  func theErrorBeforeTheExitChoosesTheRemedy(program: String, error: String, remedy: String) {
-    var patient = Patient()
-    patient.say("b", "unit \(program).service activating unknown")
-    patient["b"].member = .unasked
+  func theErrorBeforeTheExitChoosesTheRemedy(binary: String, error: String, remedy: String) {
+    var fixture = ClusterFixture()
+    fixture.say("b", "unit \(binary).service activating unknown")
+    fixture["b"].member = .unasked
     let runs = [1, 2].flatMap { ["E1227 22:36:1\($0).3   13160 run.go:72] \(error)", "(exit), 1"] }
-    patient["b"].logs["\(program).service"] = ["mended", "(exit), 1"] + runs + ["x", "y", "z"]
-    #expect(patient.findings.map(\.evidence) == [[error, "y", "z"]])
-    #expect(patient.findings.first?.remedies.first?.contains(remedy) == true)
+    fixture["b"].logs["\(binary).service"] = ["mended", "(exit), 1"] + runs + ["x", "y", "z"]
+    #expect(fixture.findings.map(\.evidence) == [[error, "y", "z"]])
+    #expect(fixture.findings.first?.remedies.first?.contains(remedy) == true)
   }
 
   @Test func aNewSnapshotOfOldDataIsNotTheNewest() {
-    var patient = Patient()
-    for host in ["a", "b", "c"] { patient.damage(host) }
-    patient.say("a", "written 100")
-    #expect(patient.findings.first?.remedies.first?.contains("--from b --snapshot") == true)
+    var fixture = ClusterFixture()
+    for host in ["a", "b", "c"] { fixture.damage(host) }
+    fixture.say("a", "written 100")
+    #expect(fixture.findings.first?.remedies.first?.contains("--from b --snapshot") == true)
   }
 
   @Test(arguments: [["a", "b"], ["a", "b", "c"]])
   func aLostMajorityNeedsARestore(hosts: [String]) {
-    var patient = Patient()
-    patient["c"].member = .unasked
-    for host in hosts { patient.kill(host) }
-    patient.api = nil
-    #expect(patient.findings.text.contains("use `kubewright restore`"))
+    var fixture = ClusterFixture()
+    fixture["c"].member = .unasked
+    for host in hosts { fixture.kill(host) }
+    fixture.api = nil
+    #expect(fixture.findings.text.contains("use `kubewright restore`"))
   }
 
   @Test func aSurvivorThatStillNamesALeaderDoesNotHideTheRestore() {
-    var patient = Patient()
-    for host in ["b", "c"] { patient.kill(host) }
-    patient.loseAPI()
-    #expect(patient.findings.text.contains("so is etcd's quorum"))
-    #expect(!patient.findings.text.contains("replace the host or remove it from the spec"))
+    var fixture = ClusterFixture()
+    for host in ["b", "c"] { fixture.kill(host) }
+    fixture.loseAPI()
+    #expect(fixture.findings.text.contains("so is etcd's quorum"))
+    #expect(!fixture.findings.text.contains("replace the host or remove it from the spec"))
   }
 
   @Test func anAlarmWithoutHashesAsksForEtcdctlFirst() {
-    var patient = Patient()
-    patient.corrupt("xxx")
-    #expect(!patient.findings.text.contains("etcdctl"))
-    for host in ["a", "c"] { patient.member(host) { $0.isCorrupt = true } }
-    #expect(patient.findings.text.contains("fix: if etcdctl is missing on a, c, add a source"))
+    var fixture = ClusterFixture()
+    fixture.corrupt("xxx")
+    #expect(!fixture.findings.text.contains("etcdctl"))
+    for host in ["a", "c"] { fixture.member(host) { $0.isCorrupt = true } }
+    #expect(fixture.findings.text.contains("fix: if etcdctl is missing on a, c, add a source"))
   }
 
   @Test func failedLoginsAreNoReasonForARestore() {
-    var patient = Patient()
-    for host in ["a", "b"] { patient.kill(host) }
-    #expect(patient.findings.text.contains("does not answer"))
-    #expect(!patient.findings.text.contains("restore"))
+    var fixture = ClusterFixture()
+    for host in ["a", "b"] { fixture.kill(host) }
+    #expect(fixture.findings.text.contains("does not answer"))
+    #expect(!fixture.findings.text.contains("restore"))
   }
 
   @Test func membersThatWereNotAskedAreNoReasonForARestore() {
-    var patient = Patient()
-    patient.kill("a")
-    patient.api = nil
-    for host in ["b", "c"] { patient[host].member = .unasked }
-    #expect(patient.findings.map(\.what) == ["does not answer"])
-    #expect(!patient.findings.text.contains("restore"))
+    var fixture = ClusterFixture()
+    fixture.kill("a")
+    fixture.api = nil
+    for host in ["b", "c"] { fixture[host].member = .unasked }
+    #expect(fixture.findings.map(\.what) == ["does not answer"])
+    #expect(!fixture.findings.text.contains("restore"))
   }
 
   @Test func anErrorIsNotRepeated() {
-    var patient = Patient()
+    var fixture = ClusterFixture()
     let fault = Failure(.step, "no role", why: "403", remedy: "add one")
-    patient["b"].joinFaults = [fault]
-    #expect(patient.findings.explaining("\(fault)").isEmpty)
-    #expect(patient.findings.explaining("got 403").map(\.evidence) == [[]])
+    fixture["b"].joinFaults = [fault]
+    #expect(fixture.findings.explaining("\(fault)").isEmpty)
+    #expect(fixture.findings.explaining("got 403").map(\.evidence) == [[]])
   }
 
   @Test(arguments: cases + general) func onlyTheRestoreMayStartAClusterThatItHasStopped(
-    _ sickness: Case
+    _ faultCase: Case
   ) {
-    var patient = Patient()
-    sickness.harm(&patient)
-    patient.evidence.unfinished = [.restore(command: "go on", .stopped)]
-    #expect(patient.findings.first?.remedies.first?.hasSuffix("run `go on`") == true)
-    #expect(patient.findings.first?.remedies.last?.contains("restore --undo") == true)
-    #expect(patient.findings.text.split(separator: "`kubewright").count == 2)
+    var fixture = ClusterFixture()
+    faultCase.injectFault(&fixture)
+    fixture.evidence.unfinished = [.restore(command: "go on", .stopped)]
+    #expect(fixture.findings.first?.remedies.first?.hasSuffix("run `go on`") == true)
+    #expect(fixture.findings.first?.remedies.last?.contains("restore --undo") == true)
+    #expect(fixture.findings.text.split(separator: "`kubewright").count == 2)
   }
 
   @Test(arguments: [("yxx", "from the other members"), ("xxx", "disarms"), ("xyz", "--from HOST")])
   func corruptionNeedsARestoreOnlyWithoutAGoodMajority(data: String, remedy: String) {
-    var patient = Patient()
-    patient.corrupt(data)
-    #expect(patient.findings.text.contains(remedy))
-    #expect(patient.findings.text.contains("restore") == (data == "xyz"))
+    var fixture = ClusterFixture()
+    fixture.corrupt(data)
+    #expect(fixture.findings.text.contains(remedy))
+    #expect(fixture.findings.text.contains("restore") == (data == "xyz"))
   }
 
   @Test(

@@ -73,7 +73,7 @@ struct ComparisonTests {
     network.policy = engine
     let text = "{apiVersion: networking.k8s.io/v1, kind: NetworkPolicy, metadata: {name: a}}"
     let objects = ManifestReader.read(text: text, file: "a.yaml").objects
-    let warnings = IdlePolicies.warnings(among: objects, in: network)
+    let warnings = UnenforcedPolicies.warnings(among: objects, in: network)
     #expect(warnings.count { $0.contains("networkpolicy/a") } == count)
   }
 }

@@ -68,9 +68,11 @@ struct OwnershipTests {
       (nil, ["f:spec": ["f:replicas": [:]], "f:status": [:]], "delete"),
     ] as [(String?, JSONValue, String)]
   )
-  func onlyOurOwnObjectsAreDeleted(owns: String?, others: JSONValue, fate: String) throws {
+  func onlyOurOwnObjectsAreDeleted(owns: String?, others: JSONValue, outcome: String) throws {
     let found = try #require(removal(of: Self.live(owns: owns, others: others)))
-    #expect((found.withdrawal != nil ? "withdraw" : found.patch != nil ? "keep" : "delete") == fate)
+    #expect(
+      (found.withdrawal != nil ? "withdraw" : found.patch != nil ? "keep" : "delete") == outcome
+    )
   }
 
   @Test func aRestartedCopyIsNotOurs() {

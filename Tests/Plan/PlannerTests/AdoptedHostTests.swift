@@ -16,13 +16,14 @@ import Values
     let units: [Resource] = ["kubelet", "containerd"].map {
       .unit(Unit(name: "\($0).service", dependsOn: [config.id], reason: ""))
     }
-    let pod: Resource = .staticPod(StaticPod(program: "etcd", reason: ""))
-    let former: String = "apiVersion: kubelet.config.k8s.io/v1beta1\nclusterDomain: cluster.local\n"
+    let pod: Resource = .staticPod(StaticPod(binary: "etcd", reason: ""))
+    let previous: String =
+      "apiVersion: kubelet.config.k8s.io/v1beta1\nclusterDomain: cluster.local\n"
     let observed: [ResourceID: Observation] = [
       config.id: Observation(
         exists: true,
         attributes: ["type": "file"],
-        content: Array(former.utf8)
+        content: Array(previous.utf8)
       ),
       Planner.kubeletUnit: Observation(exists: true, attributes: ["active": "active"]),
     ]
@@ -65,41 +66,42 @@ import Values
     var observedState = Self.observedState([.file(file)])
     if isSwitch { observedState.cluster.hosts[0].profile = .eos }
     observedState.hosts[0].observed[file.id] = Observation(exists: hasIt)
-    #expect(EstablishedChecks.hostFaults(observedState).count == faults)
+    #expect(ImmutableSettingChecks.hostFaults(observedState).count == faults)
   }
 
   @Test(arguments: [[], ["etcd.service"]])
   func editsThatCutPodsOffAreRefused(replaced: [String]) {
-    #expect(EstablishedChecks.hostFaults(Self.observedState()).isEmpty)
+    #expect(ImmutableSettingChecks.hostFaults(Self.observedState()).isEmpty)
     var observedState = Self.observedState([.unit(Unit(name: "flanneld.service", reason: ""))])
     observedState.manifests["a"] = replaced.map { ManifestEntry(id: Unit(name: $0, reason: "").id) }
     observedState.cluster.network.dnsDomain = "other.example"
     observedState.running?.nodes?[0].engine = .docker
-    let faults: String = EstablishedChecks.hostFaults(observedState).map(\.description).joined()
+    let faults: String = ImmutableSettingChecks.hostFaults(observedState).map(\.description)
+      .joined()
     for text in ["pods run in docker", "cni.type flannel", "dnsDomain other.example"] {
       #expect(faults.contains(text))
     }
   }
 
   @Test func noTakeoverBeginsWithoutASnapshot() {
-    #expect(TakeoverSnapshot(Self.observedState()).fault?.why == "no source has etcdctl")
+    #expect(AdoptionSnapshot(Self.observedState()).fault?.why == "no source has etcdctl")
     var observedState = Self.observedState([
       .file(File(path: EtcdSnapshots.script, text: "", reason: ""))
     ])
-    #expect(TakeoverSnapshot(observedState).fault?.why == "etcd does not run on a")
-    observedState.facts["a"]?.listening = [.init(port: 2379, program: "etcd")]
+    #expect(AdoptionSnapshot(observedState).fault?.why == "etcd does not run on a")
+    observedState.facts["a"]?.listening = [.init(port: 2379, binary: "etcd")]
     #expect(
-      TakeoverSnapshot(observedState).fault == nil
-        && TakeoverSnapshot(observedState).sources == ["a"]
+      AdoptionSnapshot(observedState).fault == nil
+        && AdoptionSnapshot(observedState).sources == ["a"]
     )
     // A run has ended the pod.
     observedState.facts["a"]?.listening = []
     observedState.facts["a"]?.paths = ["/var/lib/etcd/member"]
     observedState.manifests["a"] = [ManifestEntry(id: Planner.kubeletUnit)]
     #expect(
-      TakeoverSnapshot(observedState).fault == nil && !TakeoverSnapshot(observedState).isResumed
+      AdoptionSnapshot(observedState).fault == nil && !AdoptionSnapshot(observedState).isResumed
     )
     observedState.hosts[0].changes = []
-    #expect(TakeoverSnapshot(observedState).isResumed)
+    #expect(AdoptionSnapshot(observedState).isResumed)
   }
 }

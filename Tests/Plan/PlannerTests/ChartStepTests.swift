@@ -11,7 +11,7 @@ import Values
 
 /// The steps and the further plans that follow from the changes of charts.
 @Suite struct ChartStepTests {
-  private func observedState(_ turns: [ObjectChange.Turn], _ action: Change.Action = .update)
+  private func observedState(_ turns: [ObjectChange.Phase], _ action: Change.Action = .update)
     -> ObservedState
   {
     var cluster = ClusterSpec(
@@ -31,7 +31,7 @@ import Values
     return observedState
   }
 
-  private static let cases: [([ObjectChange.Turn], String, ClusterPlan.Next)] = [
+  private static let cases: [([ObjectChange.Phase], String, ClusterPlan.Next)] = [
     (
       [.release, .definitions, .hooksBefore, .objects, .hooksAfter, .removals],
       "beginRelease applyObjects runHooks applyObjects awaitRollout runHooks pruneObjects "
@@ -43,7 +43,7 @@ import Values
   ]
 
   @Test(arguments: cases)
-  func steps(_ turns: [ObjectChange.Turn], _ names: String, _ next: ClusterPlan.Next) throws {
+  func steps(_ turns: [ObjectChange.Phase], _ names: String, _ next: ClusterPlan.Next) throws {
     let plan = try Planner.plan(observedState(turns), for: .up)
     let found = plan.steps.filter { $0.stage == .addons }.map(\.description.name)
     #expect(found.joined(separator: " ") == "begin " + names)
@@ -77,8 +77,8 @@ import Values
     #expect(waits(.rolledOut) == [false, true, true])
   }
 
-  @Test(arguments: [[], [.objects], [.nextPlan]] as [[ObjectChange.Turn]])
-  func aLostNodeIsDeletedBeforeAnyWait(turns: [ObjectChange.Turn]) throws {
+  @Test(arguments: [[], [.objects], [.nextPlan]] as [[ObjectChange.Phase]])
+  func aLostNodeIsDeletedBeforeAnyWait(turns: [ObjectChange.Phase]) throws {
     var now = observedState(turns)
     now.lostNodes = ["c"]
     let plan = try Planner.plan(now, for: .up)
@@ -87,10 +87,10 @@ import Values
     #expect(actions.starts(with: [.record(.agreed), .deleteNode("c", machine: nil)]))
   }
 
-  private var departure: Departure {
+  private var departure: HostRemoval {
     let host = HostSpec(name: "e", ssh: nil, nodeIP: IPAddress(raw: 2), roles: [.etcd])
     let held = [ManifestEntry(id: ResourceID(kind: File.kind, name: "/etc/x"))]
-    return Departure(host, facts: HostFacts(hostname: "e"), recorded: nil, manifest: held)
+    return HostRemoval(host, facts: HostFacts(hostname: "e"), recorded: nil, manifest: held)
   }
 
   @Test func hostsLeaveOnlyAfterPostponedCharts() throws {

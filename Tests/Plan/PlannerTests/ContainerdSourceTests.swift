@@ -70,14 +70,14 @@ import Values
         host: "a",
         desired: [],
         observed: [:],
-        changes: [Self.change(ProjectContainerd.daemon, action)]
+        changes: [Self.change(UpstreamContainerd.daemon, action)]
       )
     ]
     #expect(ContainerdChecks.sourceFaults(observedState).count == faults)
   }
 
   @Test(arguments: ContainerdSpec.Source.allCases)
-  func aDropInWouldStartTheFormerProgram(source: ContainerdSpec.Source) {
+  func aDropInWouldStartThePreviousBinary(source: ContainerdSpec.Source) {
     var facts = HostFacts(hostname: "a")
     facts.setup = HostSetup()
     facts.setup?.dropIns = ["/etc/systemd/system/containerd.service.d/override.conf"]
@@ -95,13 +95,13 @@ import Values
     observedState.facts["a"]?.setup?.dropIns = [
       "/etc/systemd/system/\(unit).service.d/override.conf"
     ]
-    let changes = [Self.change(ProjectContainerd.daemon, action)]
+    let changes = [Self.change(UpstreamContainerd.daemon, action)]
     observedState.hosts = [HostState(host: "a", desired: [], observed: [:], changes: changes)]
     #expect(ContainerdChecks.sourceFaults(observedState).count == faults)
   }
 
   @Test func onlyARunningNodeIsDisrupted() {
-    var plan = HostPlan(host: "a", changes: [Self.change(ProjectContainerd.daemon, .create)])
+    var plan = HostPlan(host: "a", changes: [Self.change(UpstreamContainerd.daemon, .create)])
     #expect(plan.disruptions == [.runtimeSource])
     plan.changes.append(Self.change(Planner.kubeletUnit, .start))
     #expect(plan.disruptions == [])

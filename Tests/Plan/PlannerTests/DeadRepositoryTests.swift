@@ -21,7 +21,7 @@ import Values
   private static func fault(on sandbox: Sandbox, changing ids: [ResourceID] = [package])
     async throws -> Failure?
   {
-    let facts = try Probe.parse(try await sandbox.run(Probe.program()).output).facts
+    let facts = try Probe.parse(try await sandbox.run(Probe.script()).output).facts
     let changes = ids.map { Change(id: $0, action: .create, summary: "", reason: "") }
     let host = HostState(host: "a", desired: [], observed: [:], changes: changes)
     return PackageChecks.deadRepositoryFault(of: host, facts: facts)
@@ -63,7 +63,7 @@ import Values
       ("2", Probe.fapolicyd, Binary.kind, ["fapolicyd"]), ("7", Probe.fapolicyd, "file", []),
     ] as [(String, String, String, [String])]
   )
-  func plansWarnOfOtherObstacles(release: String, path: String, kind: String, subjects: [String]) {
+  func plansWarnOfOtherBlockers(release: String, path: String, kind: String, subjects: [String]) {
     let facts = HostFacts(hostname: "a", osVersion: release, packageManager: .yum, paths: [path])
     let id = ResourceID(kind: kind, name: "zstd")
     let change = Change(id: id, action: .create, summary: "", reason: "")

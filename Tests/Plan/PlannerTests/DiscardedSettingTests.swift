@@ -82,8 +82,8 @@ import Values
   @Test(arguments: [("ours", 1), ("of the previous spec", 0)])
   func anEditOnTheHostIsToldFromOneOfTheSpec(_ startedWith: String, _ count: Int) {
     let unit = Unit(name: "a.service", dependsOn: [Self.file("/a").id], reason: "")
-    let stamp = unit.stamp(HostScript.fingerprints(of: [Self.file("/a", startedWith)]))
-    let running = Observation(exists: true, attributes: ["active": "active", "stamp": stamp])
+    let configHash = unit.configHash(HostScript.fingerprints(of: [Self.file("/a", startedWith)]))
+    let running = Observation(exists: true, attributes: ["active": "active", "stamp": configHash])
     let found = Self.warnings(
       [(Self.file("/a"), Self.found("other")), (.unit(unit), running)],
       owned: true

@@ -109,7 +109,7 @@ private let key: String = "kubernetes.io/cluster/prod"
   }
 
   @Test("it is a warning if the user's own program gets the tokens")
-  func ownProgram() {
+  func ownBinary() {
     let own = cluster(1, EKSSpec(cluster: "prod", authenticator: .program("/bin/token")))
     let facts = ["w1": facts(profile: .absent)]
     #expect(Preflight.faults(cluster: own, facts: facts) == [])

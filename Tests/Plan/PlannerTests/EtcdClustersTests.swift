@@ -61,7 +61,7 @@ import Values
     ],
     ["?", "1", "2-1"]
   )
-  func former(_ example: (disks: String, way: Remedy.Action), record: String) {
+  func previous(_ example: (disks: String, way: Remedy.Action), record: String) {
     let failure = #expect(throws: Failure.self) {
       try EtcdPlan(Self.cluster, Self.observation(example.disks, record: record))
     }

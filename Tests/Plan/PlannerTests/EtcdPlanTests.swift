@@ -289,15 +289,15 @@ import Values
     }
     var cluster = cluster(example.hosts)
     for name in example.withoutRole.map(String.init) {
-      var former = host(name)
-      former.roles = [.worker]
-      cluster.hosts.append(former)
+      var previous = host(name)
+      previous.roles = [.worker]
+      cluster.hosts.append(previous)
     }
     var found = observation(example.withData + example.withoutRole, example.members ?? "")
     found.isInstalled = example.isInstalled
     found.healthy = names(example.healthy)
     found.record = EtcdRecord(
-      !example.isFormed ? .founding : record.initialClusters.isEmpty ? .adopted : .running,
+      !example.isFormed ? .bootstrapping : record.initialClusters.isEmpty ? .adopted : .running,
       initialClusters: record.initialClusters,
       adoptedData: example.adopted.map { ["a": $0] }
     )
@@ -345,10 +345,12 @@ import Values
       )
     }
     for name in example.hosts where !members.joining.contains(name) {
-      var founding = EtcdInitialCluster.founding(Self.cluster(example.hosts).hosts(with: .etcd))
+      var bootstrapping = EtcdInitialCluster.bootstrapping(
+        Self.cluster(example.hosts).hosts(with: .etcd)
+      )
       // Only those that this run sets up.
-      founding.isGuarded = example.withData.isEmpty ? true : nil
-      #expect(members.record.initialClusters[name] == founding)
+      bootstrapping.isGuarded = example.withData.isEmpty ? true : nil
+      #expect(members.record.initialClusters[name] == bootstrapping)
     }
   }
 
@@ -363,20 +365,20 @@ import Values
     #expect(failure.description.contains("change metadata.name"))
   }
 
-  private static let founding: EtcdRecord.Event = .found([host("a")], name: "test")
+  private static let bootstrapping: EtcdRecord.Event = .found([host("a")], name: "test")
   private static let missed: EtcdRecord.Event = .reset(["a"], all: true, elsewhere: true)
   private static let wiped: EtcdRecord.Event = .reset(["a"], all: true)
   private static let pasts: [([EtcdRecord.Event], Bool)] = [
     ([], false), ([missed], false), ([.serve], true), ([.serve, wiped], false),
     ([.serve, wiped, missed], false), ([.serve, missed], true), ([.serve, missed, missed], true),
     ([.serve, .reset(["a"], all: false, elsewhere: true)], true),
-    ([.serve, missed, wiped], false), ([.serve, missed, founding], false),
+    ([.serve, missed, wiped], false), ([.serve, missed, bootstrapping], false),
   ]
 
   @Test(arguments: pasts)
   func keysOfAClusterThatWasNeverResetAreALoss(past: [EtcdRecord.Event], isLoss: Bool) throws {
     var found = EtcdObservation()
-    found.record = past.reduce(EtcdRecord().after(Self.founding)) { $0.after($1) }
+    found.record = past.reduce(EtcdRecord().after(Self.bootstrapping)) { $0.after($1) }
     found.hasData = ["a": false]
     let losses: [Loss] = try EtcdPlan(Self.cluster(["a"]), found).losses
     #expect(losses.map(\.kind) == (isLoss ? [.reusedKeys] : []))
@@ -433,16 +435,16 @@ import Values
   }
 
   @Test("a new machine joins under the name of a member", arguments: [true, false])
-  func sameName(formerAnswers: Bool) throws {
+  func sameName(previousAnswers: Bool) throws {
     var list = "abc".map(Self.member)
     list[2].peerURLs = ["https://former:2380"]
     var found = Self.observation("ab", "")
     found.members = list
-    found.connected = Set(list.prefix(formerAnswers ? 3 : 2).map(\.id))
+    found.connected = Set(list.prefix(previousAnswers ? 3 : 2).map(\.id))
     let initial = try EtcdPlan(Self.cluster(["a", "b", "c"]), found).record.initialClusters["c"]
     let own = initial?.members.filter { $0.hasPrefix("c=") }
     #expect(initial?.state == .existing && own == ["c=\(Etcd.peerURL(of: Self.host("c")))"])
-    #expect(initial?.members.count == (formerAnswers ? 4 : 3))
+    #expect(initial?.members.count == (previousAnswers ? 4 : 3))
   }
 
   /// A change of the flags would restart members whenever others join or leave.

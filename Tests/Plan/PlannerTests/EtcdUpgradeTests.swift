@@ -31,7 +31,7 @@ struct EtcdUpgradeTests {
       )
     )
     let script = Resource.file(File(path: EtcdSnapshots.script, text: "", reason: ""))
-    let program = Binary(
+    let binary = Binary(
       path: "/usr/local/bin/etcd",
       digest: Digest(of: "etcd"),
       size: 1,
@@ -42,9 +42,9 @@ struct EtcdUpgradeTests {
     observedState.hosts = hosts.map {
       HostState(
         host: $0.name,
-        desired: [StagedResource(.prepare, script), StagedResource(.etcd, .binary(program))],
+        desired: [StagedResource(.prepare, script), StagedResource(.etcd, .binary(binary))],
         observed: [:],
-        changes: [Change(id: program.id, action: .update, summary: "", reason: "")]
+        changes: [Change(id: binary.id, action: .update, summary: "", reason: "")]
       )
     }
     observedState.running = RunningCluster(
@@ -78,7 +78,7 @@ struct EtcdUpgradeTests {
     ("3.5.35", 34, "abc", "a"), ("3.6.5", 34, "abc", ""),
   ])
   func aSnapshotPrecedesEachMinor(etcd: String, minor: Int, healthy: String, host: String) throws {
-    let parts = RunParts(
+    let parts = RunTargets(
       observedState: try observedState(etcd: etcd, minor: minor, healthy: healthy),
       stages: []
     )

@@ -33,27 +33,27 @@ import Values
     // It must not keep a running cluster from its new certificates.
     (false, ["file:/etc/kubernetes/kubelet.conf"], 0, 1),
   ])
-  func reportsMissingPrograms(exists: Bool, changes: [String], faults: Int, warnings: Int) {
-    let program = RequiredProgram(
+  func reportsMissingBinaries(exists: Bool, changes: [String], faults: Int, warnings: Int) {
+    let binary = RequiredBinary(
       path: "/usr/bin/own",
       packages: ["own"],
       configuration: "/etc/runtime.toml",
       reason: "runs pods"
     )
-    let found = Self.check(.program(program), Observation(exists: exists), changing: changes)
+    let found = Self.check(.requiredBinary(binary), Observation(exists: exists), changing: changes)
     #expect(found.faults.count == faults && found.warnings.count == warnings)
     #expect((found.faults.map(\.what) + found.warnings).allSatisfy { $0.contains("/usr/bin/own") })
   }
 
   @Test func refusesClearContainersAndNamesKata() {
-    let program = RequiredProgram(
+    let binary = RequiredBinary(
       path: "/usr/bin/cc-runtime",
       packages: [],
       configuration: "/etc/crio/crio.conf",
       reason: "runs pods"
     )
     let changes = ["file:/etc/crio/crio.conf"]
-    let found = Self.check(.program(program), Observation(exists: false), changing: changes)
+    let found = Self.check(.requiredBinary(binary), Observation(exists: false), changing: changes)
     #expect(found.faults.map { $0.remedy?.contains("use the type kata") } == [true])
   }
 
@@ -63,11 +63,11 @@ import Values
   ])
   func warnsBeforeItInstallsAnOldKata(file: String, changes: [String], warnings: Int) {
     let archive = UnpackedArchive(
-      folder: "/opt/kata",
+      directory: "/opt/kata",
       archive: "/a/\(file)",
       digest: Digest(of: "a"),
       top: ".",
-      programs: ["shim"],
+      binaries: ["shim"],
       reason: "runs pods"
     )
     let found = Self.check(.unpacked(archive), Observation(exists: false), changing: changes)
@@ -78,13 +78,13 @@ import Values
     (Observation(exists: false), 0), (Observation(exists: true), 1),
     (Observation(exists: true, attributes: ["stamp": "12"]), 0),
   ])
-  func refusesAFolderOfSomebodyElse(observed: Observation, faults: Int) {
+  func refusesADirectoryOfSomebodyElse(observed: Observation, faults: Int) {
     let archive = UnpackedArchive(
-      folder: "/opt/kata",
+      directory: "/opt/kata",
       archive: "/a",
       digest: Digest(of: "a"),
       top: ".",
-      programs: ["shim"],
+      binaries: ["shim"],
       reason: "runs pods"
     )
     #expect(Self.check(.unpacked(archive), observed).faults.count == faults)

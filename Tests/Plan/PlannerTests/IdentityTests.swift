@@ -107,7 +107,7 @@ import Values
   @Test func aCloneThatTakesTheOriginalsNameIsNoted() {
     var observedState = observedState()
     let recorded = observedState.facts
-    observedState.formerAddresses["b"] = IPAddress(raw: 9)
+    observedState.previousAddresses["b"] = IPAddress(raw: 9)
     #expect(IdentityChecks.copyWarnings(observedState, recorded: recorded).isEmpty, "it has moved")
     observedState.facts["b"]?.machineID = "new"
     #expect(IdentityChecks.copyWarnings(observedState, recorded: recorded).count == 1)

@@ -115,13 +115,13 @@ struct KeyChangeTests {
     },
     Edit("hosts.runtime.crio.source", nil) { $0.runsCRIO(CRIOSpec(source: .distribution)) },
     Edit("hosts.runtime.containerd.source", "cannot go back to its distribution") {
-      $0.former["binary:" + ProjectContainerd.daemon.name] = ""
+      $0.previous["binary:" + UpstreamContainerd.daemon.name] = ""
       $0.facts.paths = [Probe.projectContainerd]
     },
     Edit("artifacts.versions", "set artifacts.versions.containerd") {
       $0.facts.system = SystemSettings()
       $0.facts.system?.projectContainerd = KubernetesVersion(9, 0, 0)
-      $0.changes = [Change(id: ProjectContainerd.daemon, action: .update, summary: "", reason: "")]
+      $0.changes = [Change(id: UpstreamContainerd.daemon, action: .update, summary: "", reason: "")]
     },
   ]
 

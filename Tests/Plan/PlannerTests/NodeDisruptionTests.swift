@@ -20,11 +20,11 @@ struct NodeDisruptionTests {
     var prepared: [Resource] = []
     if let sandbox {
       let archive = UnpackedArchive(
-        folder: "/opt/a",
+        directory: "/opt/a",
         archive: "/a",
         digest: Digest(of: sandbox),
         top: ".",
-        programs: [],
+        binaries: [],
         reason: ""
       )
       prepared = [.unpacked(archive)]
@@ -50,7 +50,7 @@ struct NodeDisruptionTests {
         (found.attributes["sha256"], found.content) = (file.digest.hex, file.bytes)
       case .unit(let unit):
         found.attributes = ["active": "active", "enabled": "enabled"]
-        found.attributes["stamp"] = unit.stamp(HostScript.fingerprints(of: resources))
+        found.attributes["stamp"] = unit.configHash(HostScript.fingerprints(of: resources))
       case .unpacked(let archive):
         found.attributes["stamp"] = archive.digest.hex
         found.attributes["value"] = isWhole ? nil : "missing"

@@ -11,7 +11,7 @@ import Values
 ///
 /// EngineTests has a link to this file.
 extension ObservedState {
-  init(_ cluster: ClusterSpec) { self.init(cluster, record: Record(folder: "")) }
+  init(_ cluster: ClusterSpec) { self.init(cluster, record: Record(directory: "")) }
 
   var givenRecord: Record {
     get { record }
@@ -29,8 +29,8 @@ extension ObservedState {
     get { members ?? EtcdObservation() }
     set { self = with(newValue) }
   }
-  var givenCourse: UpgradePath {
-    get { course }
+  var givenUpgradePath: UpgradePath {
+    get { upgradePath }
     set { self = with(newValue) }
   }
   var givenComparison: Comparison {
@@ -85,9 +85,9 @@ extension ObservedState {
     get { givenMachines.skipped }
     set { givenMachines.skipped = newValue }
   }
-  var formerAddresses: [String: IPAddress] {
-    get { givenMachines.formerAddresses }
-    set { givenMachines.formerAddresses = newValue }
+  var previousAddresses: [String: IPAddress] {
+    get { givenMachines.previousAddresses }
+    set { givenMachines.previousAddresses = newValue }
   }
   var running: RunningCluster? {
     get { givenServers.running }
@@ -102,24 +102,24 @@ extension ObservedState {
     set { givenServers.isEndpointBroken = newValue }
   }
   var cluster: ClusterSpec {
-    get { givenCourse.cluster }
-    set { givenCourse.cluster = newValue }
+    get { givenUpgradePath.cluster }
+    set { givenUpgradePath.cluster = newValue }
   }
   var route: [ClusterSpec] {
-    get { givenCourse.route }
-    set { givenCourse.route = newValue }
+    get { givenUpgradePath.route }
+    set { givenUpgradePath.route = newValue }
   }
   var etcd: EtcdPlan? {
-    get { givenCourse.etcd }
-    set { givenCourse.etcd = newValue }
+    get { givenUpgradePath.etcd }
+    set { givenUpgradePath.etcd = newValue }
   }
   var later: [LaterUpgrade] {
-    get { givenCourse.later }
-    set { givenCourse.later = newValue }
+    get { givenUpgradePath.later }
+    set { givenUpgradePath.later = newValue }
   }
   var nextBinaries: [String: [Binary]] {
-    get { givenCourse.nextBinaries }
-    set { givenCourse.nextBinaries = newValue }
+    get { givenUpgradePath.nextBinaries }
+    set { givenUpgradePath.nextBinaries = newValue }
   }
   var objects: [Stage: [ObjectChange]] {
     get { givenComparison.changes }
@@ -129,7 +129,7 @@ extension ObservedState {
     get { givenComparison.bringsNetwork }
     set { givenComparison.bringsNetwork = newValue }
   }
-  var departures: [Departure] {
+  var departures: [HostRemoval] {
     get { givenLeaving.departures }
     set { givenLeaving.departures = newValue }
   }
@@ -141,16 +141,16 @@ extension ObservedState {
     get { givenMoves.nodes }
     set { givenMoves.nodes = newValue }
   }
-  var drainObstacle: Drain.Obstacle? {
-    get { givenMoves.obstacle }
-    set { givenMoves.obstacle = newValue }
+  var drainBlocker: Drain.Blocker? {
+    get { givenMoves.blocker }
+    set { givenMoves.blocker = newValue }
   }
   var hosts: [HostState] {
     get { resources ?? [] }
     set { self = with(hosts: newValue) }
   }
   var etcdRecord: EtcdRecord {
-    get { course.etcd?.record ?? record.etcd }
+    get { upgradePath.etcd?.record ?? record.etcd }
     set { givenRecord.etcd = newValue }
   }
   var authority: Digest? {

@@ -17,13 +17,13 @@ import Values
   }
 
   private static func remedies(
-    _ folders: [String]?,
+    _ directories: [String]?,
     _ manager: PackageManager?,
     changing ids: [ResourceID],
     action: Change.Action = .create
   ) -> [String?] {
     let changes = ids.map { Change(id: $0, action: action, summary: "", reason: "") }
-    let facts = HostFacts(hostname: "a", packageManager: manager, readOnlyFolders: folders)
+    let facts = HostFacts(hostname: "a", packageManager: manager, readOnlyFolders: directories)
     return PackageChecks.readOnlyFaults(
       of: [HostState(host: "a", desired: [], observed: [:], changes: changes)],
       facts: ["a": facts]
@@ -44,20 +44,20 @@ import Values
     ] as [([String]?, PackageManager?, String?)]
   )
   func readOnlyHostsAreRefused(
-    _ folders: [String]?,
+    _ directories: [String]?,
     _ manager: PackageManager?,
     _ remedy: String?
   ) {
     let all = [Self.binary] + Self.packages
-    let found = Self.remedies(folders, manager, changing: all)
+    let found = Self.remedies(directories, manager, changing: all)
     #expect(found.count == (remedy == nil ? 0 : 1))
     #expect(found.allSatisfy { $0?.hasPrefix(remedy ?? "") == true })
   }
 
   @Test func aReadOnlyHostThatHasEverythingIsAccepted() {
-    let folders = ["/usr/local/bin", "/usr"]
+    let directories = ["/usr/local/bin", "/usr"]
     let file = ResourceID(kind: "file", name: "/etc/kubernetes/pki/ca.crt")
-    #expect(Self.remedies(folders, .dnf, changing: [file]) == [])
+    #expect(Self.remedies(directories, .dnf, changing: [file]) == [])
     #expect(Self.remedies(["/usr"], .dnf, changing: [Self.binary]) == [])
     #expect(Self.remedies(["/usr"], .dnf, changing: Self.packages, action: .remove) == [])
   }

@@ -83,7 +83,7 @@ import Foundation
   @Test func membersInStaticPodsChangeOneAtATime() {
     let hosts = ["a", "b", "c"].map { name in
       var state = host(name, stage: .etcd, unit: "etcd.service", runs: false)
-      let pod = StaticPod(program: "etcd", reason: "becomes a service")
+      let pod = StaticPod(binary: "etcd", reason: "becomes a service")
       state.desired.append(StagedResource(.etcd, .staticPod(pod)))
       state.changes.append(Change(id: pod.id, action: .remove, summary: "", reason: ""))
       return state
@@ -226,7 +226,7 @@ import Foundation
 
   /// Their pods need other nodes, even if the hosts become control planes.
   @Test func hostsStopBeingWorkersOneByOne() {
-    func former(_ name: String, _ stage: Stage, _ service: String) -> HostState {
+    func previous(_ name: String, _ stage: Stage, _ service: String) -> HostState {
       var host = host(name, stage: stage, unit: service, runs: false)
       host.changes += ["kubelet.service", LocalLoadBalancer.unit].map {
         Change(id: unit($0).id, action: .remove, summary: "", reason: "")
@@ -234,7 +234,7 @@ import Foundation
       return host
     }
     let new = host("c", stage: .workers, unit: "kubelet.service", runs: false)
-    let servers = ["a", "b"].map { former($0, .controlPlane, "kube-apiserver.service") }
+    let servers = ["a", "b"].map { previous($0, .controlPlane, "kube-apiserver.service") }
     let stages = plan(servers + [new]).stages
     #expect(stages.map(\.stage) == [.controlPlane, .workers])
     #expect(
@@ -249,12 +249,12 @@ import Foundation
   @Test func etcdStopsAfterTheAPIServersRestarted() {
     let api = "kube-apiserver.service"
     let hosts = ["a", "b"].map { host($0, stage: .controlPlane, unit: api, runs: true) }
-    var former = hosts[0]
-    former.changes.insert(
+    var previous = hosts[0]
+    previous.changes.insert(
       Change(id: unit("etcd.service").id, action: .remove, summary: "", reason: ""),
       at: 0
     )
-    let batches = plan([former, hosts[1]]).stages[0].batches
+    let batches = plan([previous, hosts[1]]).stages[0].batches
     #expect(batches.map { $0.map(\.host) } == [["a"], ["b"], ["a"]])
     #expect(batches.last?.first?.changes.map(\.action) == [.remove])
   }
@@ -289,7 +289,7 @@ import Foundation
 
   /// Removing the boot script of user data is a change, and enough for a plan.
   @Test func removingTheBootScriptIsAPlan() throws {
-    let ended = Absence(path: HostScript.bootScript, ours: "of user data", reason: "why it goes")
+    let ended = AbsentFile(path: HostScript.bootScript, ours: "of user data", reason: "why it goes")
     let state = HostState(
       host: "a",
       desired: [StagedResource(.prepare, .absence(ended))],
@@ -396,7 +396,7 @@ import Foundation
     // Users agree to these too.
     plan.next = .upgrade
     var next = plan
-    var agreement = Agreement.nothing
+    var agreement = ApprovedChanges.nothing
     agreement.add(plan)
     #expect(agreement.news(in: next, after: [plan]) == [])
     next.later[0].objects[1].action = .remove

@@ -95,8 +95,8 @@ import Values
   @Test func aRunningClusterKeepsItsFamilies() throws {
     let one = try cluster(pods: "10.16.0.0/16", hosts: ["a"])
     let two = try dualStack(hosts: ["a"])
-    for (former, new) in [(one, two), (two, one)] {
-      let recorded = try PodSubnets.allocate(for: former, recorded: [:])
+    for (previous, new) in [(one, two), (two, one)] {
+      let recorded = try PodSubnets.allocate(for: previous, recorded: [:])
       let failure = try #require(throws: Failure.self) {
         try PodSubnets.allocate(for: new, recorded: recorded)
       }

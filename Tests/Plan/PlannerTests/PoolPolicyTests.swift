@@ -130,7 +130,7 @@ struct PoolPolicyTests {
     var pool = Pool()
     let machine = try pool.machine("m", 2)
     func phases(isInstalled: Bool) -> [Membership.Phase?] {
-      let answers = [(machine, PoolPolicy.Answer.confirmed(isInstalled: isInstalled))]
+      let answers = [(machine, PoolPolicy.Response.confirmed(isInstalled: isInstalled))]
       let plan = pool.policy.plan(answers: answers, unreachable: [], withVolumes: [])
       #expect(plan.removals.isEmpty)
       return plan.joining.map { $0.membership?.phase }

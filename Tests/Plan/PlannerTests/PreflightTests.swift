@@ -34,7 +34,7 @@ import Values
     Fault(name: "a clock behind", says: "300 s behind") { $0.clockSkewSeconds = -300 },
     Fault(name: "no space", says: "too little space: 12 MiB") { $0.freeMiB = 12 },
     Fault(name: "a port in use", says: "port 6443 (kube-apiserver) is in use: by nginx") {
-      $0.listening = [ListeningPort(port: 6443, program: "nginx")]
+      $0.listening = [ListeningPort(port: 6443, binary: "nginx")]
     },
   ]
 
@@ -131,7 +131,7 @@ import Values
     var facts = good()
     facts.manifestCluster = "test"
     facts.foreign = ["/etc/kubernetes/kubelet.conf"]
-    facts.listening = [ListeningPort(port: 6443, program: "kube-apiserver")]
+    facts.listening = [ListeningPort(port: 6443, binary: "kube-apiserver")]
     #expect(Preflight.faults(cluster: cluster([host]), facts: ["a": facts]) == [])
   }
 
@@ -144,7 +144,7 @@ import Values
     }
     var cluster = cluster(others)
     var facts = good()
-    facts.listening = [ListeningPort(port: 6443, program: "nginx")]
+    facts.listening = [ListeningPort(port: 6443, binary: "nginx")]
     #expect(Preflight.faults(cluster: cluster, facts: ["c": facts]) == [])
     cluster.controlPlane.endpoint = nil
     let busy = Preflight.faults(cluster: cluster, facts: ["c": facts])

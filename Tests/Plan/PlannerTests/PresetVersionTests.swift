@@ -33,10 +33,10 @@ struct PresetVersionTests {
           {name: c, ssh: {address: c}, nodeIP: 192.0.2.3, roles: [etcd]}]}}
       """
     var observedState = ObservedState(try #require(SpecReader.read(text: text, file: "c").spec))
-    let former = KubernetesVersion(3, 6, 14)
-    observedState.running = RunningCluster(etcd: ["a": former, "b": former])
+    let previous = KubernetesVersion(3, 6, 14)
+    observedState.running = RunningCluster(etcd: ["a": previous, "b": previous])
     if isDown { observedState.skipped["c"] = Failure(.unreachable, "no answer") }
     observedState = Planner.postponingDefaultEtcd(observedState)
-    #expect((observedState.route[0].etcd.version == former) == waits)
+    #expect((observedState.route[0].etcd.version == previous) == waits)
   }
 }

@@ -66,17 +66,17 @@ import Values
     #expect(Planner.drainedNodes(RebootRequest(), observedState) == ["x", "y", "z"])
   }
 
-  @Test(arguments: [Drain.Obstacle.unwanted, .noTaker, .notReady, .forbidden])
-  mutating func noDrainIsPromisedThatCannotHappen(_ obstacle: Drain.Obstacle) throws {
-    switch obstacle {
+  @Test(arguments: [Drain.Blocker.unwanted, .noTaker, .notReady, .forbidden])
+  mutating func noDrainIsPromisedThatCannotHappen(_ blocker: Drain.Blocker) throws {
+    switch blocker {
     case .unwanted: observedState.cluster.upgrade.pods = .stay
     case .noTaker: observedState.nodes?.removeLast(2)
     case .notReady: observedState.nodes?[0].isReady = false
-    case .forbidden, .noAPI, .restore: observedState.drainObstacle = obstacle
+    case .forbidden, .noAPI, .restore: observedState.drainBlocker = blocker
     }
     let plan = try Planner.plan(RebootRequest(hosts: ["x"]), observedState)
-    #expect(plan.steps.drained == [] && plan.steps.staying == ["x": obstacle])
-    #expect(plan.warnings == ["the pods of x stop with their host, because \(obstacle.rawValue)"])
+    #expect(plan.steps.drained == [] && plan.steps.staying == ["x": blocker])
+    #expect(plan.warnings == ["the pods of x stop with their host, because \(blocker.rawValue)"])
   }
 
   @Test mutating func theNeedIsKnownOnlyAfterAnUpdate() throws {
@@ -144,7 +144,7 @@ import Values
     #expect(steps.map(\.action) == [.recordReboots(request, pending: [])])
   }
 
-  @Test mutating func aRunWithoutHostsUncordonsWhatTheFormerOneLeft() throws {
+  @Test mutating func aRunWithoutHostsUncordonsWhatThePreviousOneLeft() throws {
     observedState.rebootRecord = RebootRecord(RebootRequest(), pending: ["x"], after: nil)
     observedState.nodes?[0].isCordonedByRun = true
     #expect(try steps(RebootRequest(isIfNeeded: true)) == ["x uncordon"])
@@ -164,7 +164,7 @@ import Values
     (["z"], [String]()), (["x", "z"], ["z", "x"]), (["y", "z"], ["z"]),
     ([], ["z", "x", "b", "c", "a"]),
   ])
-  mutating func aHarmedHostWaitsUnlessItIsNamedAlone(hosts: [String], waiting: [String]) throws {
+  mutating func aRegressedHostWaitsUnlessItIsNamedAlone(hosts: [String], waiting: [String]) throws {
     observedState.cluster.upgrade.between.command = "healthy"
     observedState.cluster.upgrade.maxUnavailable = 2
     observedState.baselines["z"] = Baseline(.spec)
@@ -177,7 +177,7 @@ import Values
     }
   }
 
-  @Test mutating func twoHarmedHostsCanBeRepairedInTurn() throws {
+  @Test mutating func twoRegressedHostsCanBeRepairedInTurn() throws {
     observedState.cluster.upgrade.between.command = "healthy"
     for host in ["x", "y", "z"] { observedState.baselines[host] = Baseline(.spec) }
     for host in ["y", "z"] { observedState.baselines[host]?.harms = ["it burns"] }
@@ -185,11 +185,11 @@ import Values
     #expect(try Planner.plan(RebootRequest(), observedState).warnings.contains(hint))
 
     let plan = try Planner.plan(RebootRequest(hosts: ["y"]), observedState)
-    #expect(plan.steps.filter { $0.action == .wait(.noWorse) }.flatMap(\.hosts) == ["x", "y"])
+    #expect(plan.steps.filter { $0.action == .wait(.noRegression) }.flatMap(\.hosts) == ["x", "y"])
     #expect(!plan.warnings.contains { $0.contains("upgrade.between") })
   }
 
-  @Test mutating func aHarmedHostWaitsIfNoOtherNeedsAReboot() throws {
+  @Test mutating func aRegressedHostWaitsIfNoOtherNeedsAReboot() throws {
     observedState.cluster.upgrade.between.command = "healthy"
     observedState.baselines["z"] = Baseline(.spec)
     observedState.baselines["z"]?.harms = ["it burns"]
@@ -209,12 +209,12 @@ import Values
   }
 
   @Test(arguments: [("b", "etcd"), ("b", "kube-apiserver"), ("x", "kubelet")])
-  mutating func aHostWaitsForTheEndOfItsTakeover(host: String, program: String) throws {
-    observedState.facts[host]?.listening = [ListeningPort(port: 1, program: program)]
+  mutating func aHostWaitsForTheEndOfItsTakeover(host: String, binary: String) throws {
+    observedState.facts[host]?.listening = [ListeningPort(port: 1, binary: binary)]
     // A pod in the host's network.
-    observedState.facts["y"]?.listening = [ListeningPort(port: 1, program: "etcd")]
+    observedState.facts["y"]?.listening = [ListeningPort(port: 1, binary: "etcd")]
     #expect(try reboots().count == 6)
-    observedState.manifests[host]?.removeAll { $0.id.service == program }
+    observedState.manifests[host]?.removeAll { $0.id.service == binary }
     #expect(try reboots() == ["x", "y", "z", "b", "c", "a"].filter { $0 != host })
     let observedState = observedState
     #expect(throws: Failures.self) { try Planner.plan(RebootRequest(hosts: [host]), observedState) }

@@ -14,7 +14,7 @@ import Values
   )
   private static let entered = RegistrySpec(
     name: "r.example",
-    login: RegistryLogin(username: "u", passwordFile: "/p")
+    login: RegistryCredentials(username: "u", passwordFile: "/p")
   )
 
   private static func faults(

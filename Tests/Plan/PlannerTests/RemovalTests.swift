@@ -34,7 +34,7 @@ import Values
     if isFormed { observedState.etcdRecord = observedState.etcdRecord.after(.serve) }
     let manifest = [ManifestEntry(id: ResourceID(kind: File.kind, name: "/etc/x"))]
     observedState.departures = hosts.filter { leaving.contains($0.name) }
-      .map { Departure($0, facts: facts, recorded: recorded, manifest: manifest) }
+      .map { HostRemoval($0, facts: facts, recorded: recorded, manifest: manifest) }
     edit(&observedState)
     return try Planner.plan(observedState, for: .reset)
   }
@@ -66,10 +66,10 @@ import Values
     #expect(names(plan) == steps)
   }
 
-  @Test(arguments: [true, false]) func aMemberLeavesAtItsFormerAddress(hasIt: Bool) throws {
-    let former = IPAddress(raw: 2)
-    let facts = HostFacts(hostname: "h", addresses: hasIt ? [former] : [])
-    let plan = try plan("a", facts: facts) { $0.departures[0].holder = .same(former) }
+  @Test(arguments: [true, false]) func aMemberLeavesAtItsPreviousAddress(hasIt: Bool) throws {
+    let previous = IPAddress(raw: 2)
+    let facts = HostFacts(hostname: "h", addresses: hasIt ? [previous] : [])
+    let plan = try plan("a", facts: facts) { $0.departures[0].holder = .same(previous) }
     let step: Step.Action = .leaveEtcd(peerURL: "https://0.0.0.2:2380", asking: ["b"])
     #expect(plan.steps.map(\.action).contains(step) == hasIt)
   }
@@ -88,7 +88,7 @@ import Values
     let plan = try plan("a") {
       $0.cluster.hosts[0].roles.remove(.worker)
       $0.departures = [
-        Departure($0.cluster.hosts[0], facts: facts, recorded: nil, manifest: [kubelet])
+        HostRemoval($0.cluster.hosts[0], facts: facts, recorded: nil, manifest: [kubelet])
       ]
     }
     #expect(names(plan) == "drain leaveEtcd reset deleteNode")
@@ -101,7 +101,7 @@ import Values
     let facts = HostFacts(hostname: "h")
     let plan = try plan("c") {
       $0.nodes = [node]
-      $0.departures = [Departure($0.cluster.hosts[2], facts: facts, recorded: nil, manifest: [])]
+      $0.departures = [HostRemoval($0.cluster.hosts[2], facts: facts, recorded: nil, manifest: [])]
     }
     #expect(names(plan) == steps && plan.isEmpty == steps.isEmpty)
   }
@@ -122,7 +122,7 @@ import Values
     for hosts in ["a", "abc"] { #expect(try !plan(hosts, facts: facts).isEmpty) }
   }
 
-  @Test(arguments: ["a", "lost"]) func anOutdatedFolderKeepsTheLastData(member: String) throws {
+  @Test(arguments: ["a", "lost"]) func anOutdatedDirectoryKeepsTheLastData(member: String) throws {
     func outdate(_ observedState: inout ObservedState) {
       observedState.cluster.hosts[1].roles = [.worker]
       observedState.etcdRecord.initialClusters[member] = .init(members: [member], state: .new)
@@ -140,8 +140,8 @@ import Values
     (["contents=ours", "@prior=D"], "all of the cluster's data there"),
   ])
   func aResetNamesTheDataThatItDeletes(_ fields: [String], _ detail: String) {
-    let folder = ResourceID(kind: Directory.kind, name: HostSnapshot.folder)
-    #expect(Loss(wiping: "a", by: [ManifestEntry(id: folder, fields: fields)]).detail == detail)
+    let directory = ResourceID(kind: Directory.kind, name: HostSnapshot.directory)
+    #expect(Loss(wiping: "a", by: [ManifestEntry(id: directory, fields: fields)]).detail == detail)
   }
 
   @Test func recordedNodeNamesHavePrecedence() throws {
@@ -175,7 +175,7 @@ import Values
   )
   func hybridNodesHaveTheNamesOfTheirHostsOrRegistrations(
     _ now: String?,
-    _ former: String?,
+    _ previous: String?,
     _ node: String
   ) throws {
     func facts(_ id: String?) -> HostFacts {
@@ -185,7 +185,7 @@ import Values
     }
     var eks = EKSSpec()
     eks.hybrid = HybridSpec()
-    let plan = try plan("a", eks: eks, facts: facts(now), recorded: facts(former))
+    let plan = try plan("a", eks: eks, facts: facts(now), recorded: facts(previous))
     #expect(plan.steps.last?.action == .deleteNode(Self.long(node), machine: Self.long(node)))
     #expect(
       plan.leaving.first?.removals.last

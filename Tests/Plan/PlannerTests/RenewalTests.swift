@@ -75,7 +75,7 @@ struct RenewalTests {
 }
 
 /// The stamps that the real scripts of renewals leave.
-@Suite(.needsRoot) struct RenewedStampTests {
+@Suite(.needsRoot) struct RenewedConfigHashTests {
   private let host: Sandbox
   private let both = ["/etc/cert", "kubelet.service"]
 
@@ -93,7 +93,7 @@ struct RenewalTests {
         host.manifest().entries
       )
     )
-    try await run(host.program(for: state.desired.map(\.resource), state.changes), isCut: isCut)
+    try await run(host.script(for: state.desired.map(\.resource), state.changes), isCut: isCut)
     return state.changes.map(\.id.name)
   }
 
@@ -144,7 +144,7 @@ struct RenewalTests {
   ) async throws {
     try await host.converge(resources("1", settings: "a"))
     let wanted = resources(text, settings: settings)
-    try await run(host.program(for: wanted, host.changes(for: wanted)), isCut: true)
+    try await run(host.script(for: wanted, host.changes(for: wanted)), isCut: true)
     #expect(try await renew(to: text) == restarted)
     #expect(try await renew(to: text) == [])
     #expect(try await plan(text, settings: settings).contains("kubelet.service"))

@@ -53,7 +53,7 @@ import Values
     let order = RestoreOrder(observedState, record)
     var phases: [[Change]] = [order.preparation, order.switching].map(Self.changes)
     if phases.joined().contains(where: { $0.id == unit.id }) {
-      running.attributes["stamp"] = unit.stamp([:])
+      running.attributes["stamp"] = unit.configHash([:])
     }
     let context = PlanContext(changed: [], fingerprints: [:])
     phases.append([unit.change(from: running, in: context)].compactMap(\.self))

@@ -86,12 +86,12 @@ struct ReviewTests {
   }
 
   @Test(arguments: Addition.allCases, [ClusterPlan.Next.upgrade, .afterDepartures, .afterRepair])
-  func aLaterPlanAsksAboutNewHarm(_ addition: Addition, after next: ClusterPlan.Next) {
+  func aLaterPlanAsksAboutNewDisruptions(_ addition: Addition, after next: ClusterPlan.Next) {
     var first = Self.plan(["/a": "1"])
     first.next = next
     var later = Self.plan([:])
     addition.add(to: &later)
-    for var agreement in [Agreement.nothing, .procedure] {
+    for var agreement in [ApprovedChanges.nothing, .procedure] {
       agreement.add(first)
       #expect(agreement.news(in: later, after: [first]).count == 1)
       agreement.add(later)
@@ -108,7 +108,9 @@ struct ReviewTests {
   func onlyAnnouncedUpkeepNeedsNoQuestion(next: ClusterPlan.Next, skipped: [String], asks: Bool) {
     var first = Self.plan([:])
     (first.next, first.skippedHosts) = (next, skipped)
-    #expect(Agreement.nothing.news(in: Self.plan(["/routes": "1"]), after: [first]).isEmpty != asks)
+    #expect(
+      ApprovedChanges.nothing.news(in: Self.plan(["/routes": "1"]), after: [first]).isEmpty != asks
+    )
   }
 
   @Test(
@@ -174,7 +176,7 @@ struct ReviewTests {
     let saved = SavedPlan(plan, again: plan, spec: Digest(of: "spec"))
     plan.rollback = "older"
     #expect(saved.agreement.news(in: plan) == ["new: older  go back"])
-    #expect(Agreement.procedure.news(in: plan) == [])
+    #expect(ApprovedChanges.procedure.news(in: plan) == [])
   }
 
   @Test func textInMarkdownCannotLeaveItsFence() {

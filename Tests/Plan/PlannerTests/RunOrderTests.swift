@@ -182,7 +182,7 @@ import Foundation
   func anEndpointMustMoveWithItsHost(endpoint: String, keepsIt: Bool, isRefused: Bool) throws {
     var observedState = observedState([])
     observedState.cluster.controlPlane.endpoint = Endpoint(host: endpoint)
-    observedState.formerAddresses["cp"] = IPAddress(raw: 9)
+    observedState.previousAddresses["cp"] = IPAddress(raw: 9)
     observedState.facts["cp"] = HostFacts(
       hostname: "cp",
       addresses: keepsIt ? [IPAddress(raw: 9)] : []
@@ -261,7 +261,7 @@ import Foundation
       let host = HostSpec(name: name, ssh: nil, nodeIP: IPAddress(raw: 2), roles: [.worker])
       observedState.nodes?.append(.init(name: name, isReady: name == "c" || isReady))
       observedState.departures.append(
-        Departure(host, facts: HostFacts(hostname: name), recorded: nil, manifest: manifest)
+        HostRemoval(host, facts: HostFacts(hostname: name), recorded: nil, manifest: manifest)
       )
     }
     let order = Removal(observedState).departure.map {
@@ -287,14 +287,14 @@ import Foundation
     observedState.facts["a"] = HostFacts(hostname: "a", manifestCluster: cluster)
     observedState.hosts = [("cp", Stage.etcd), ("a", .workers)].map { host, stage in
       let file = Resource.file(File(path: "/etc/a", text: "", reason: ""))
-      let program = Resource.binary(
+      let binary = Resource.binary(
         Binary(path: "/a", digest: Digest(of: ""), size: 1, source: "", url: url, reason: "")
       )
       return HostState(
         host: host,
-        desired: [StagedResource(.prepare, file), StagedResource(stage, program)],
+        desired: [StagedResource(.prepare, file), StagedResource(stage, binary)],
         observed: [:],
-        changes: [file, program].map { Self.change($0.id.kind, $0.id.name, .create) }
+        changes: [file, binary].map { Self.change($0.id.kind, $0.id.name, .create) }
       )
     }
     let stages = Planner.stages(hosts: observedState.hosts, objects: [:])
@@ -495,7 +495,7 @@ import Foundation
     observedState.hosts.append(
       HostState(host: "b", desired: [], observed: observed, changes: changes)
     )
-    observedState.drainObstacle = .restore
+    observedState.drainBlocker = .restore
     let binding = ObjectChange(action: .update, name: "binding", summary: "", reason: "")
     let batches: [[HostPlan]] = ["a", "b"].map { [HostPlan(host: $0, changes: changes)] }
     let stages: [PlannedStage] = [

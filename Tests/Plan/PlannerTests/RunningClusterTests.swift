@@ -59,7 +59,7 @@ import Values
     #expect(running.faults(of: cluster, holders: ["a", "b", "c"]).isEmpty, "it has moved")
   }
 
-  @Test func aStateFolderWithAnotherCAIsRefused() {
+  @Test func aStateDirectoryWithAnotherCAIsRefused() {
     func fault(_ hosts: [String: String], of name: String = "test") -> String? {
       let facts = hosts.mapValues { ca in
         var facts = HostFacts(hostname: "x", manifestCluster: name)
@@ -107,7 +107,7 @@ import Values
     ] as [([String: Bool], Bool, String?)]
   )
   func missingKey(_ haveKey: [String: Bool], _ isNew: Bool, _ refused: String?) {
-    let server = ListeningPort(port: 6443, program: "kube-apiserver")
+    let server = ListeningPort(port: 6443, binary: "kube-apiserver")
     let facts = haveKey.mapValues { hasKey in
       var facts = HostFacts(hostname: "x", listening: [server], manifestCluster: "test")
       facts.lacksSecretsKey = hasKey ? nil : true

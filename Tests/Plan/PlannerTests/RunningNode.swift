@@ -25,7 +25,7 @@ struct RunningNode {
     apiService: IPAddress("10.96.0.1")
   )
   var facts = HostFacts(hostname: "a", manifestCluster: "test")
-  var former: [String: String] = [:]
+  var previous: [String: String] = [:]
   var wanted: [String: String] = [:]
   /// Changes besides the removals.
   var changes: [Change] = []
@@ -58,7 +58,7 @@ struct RunningNode {
   }
 
   mutating func has(_ name: String, _ text: String = "") {
-    (former[name], wanted[name]) = (text, "")
+    (previous[name], wanted[name]) = (text, "")
   }
 
   mutating func runsCRIO(_ settings: CRIOSpec) {
@@ -84,11 +84,11 @@ struct RunningNode {
 
   var observedState: ObservedState {
     var observed: [ResourceID: Observation] = [:]
-    for (name, text) in former {
+    for (name, text) in previous {
       observed[Self.id(name)] =
         Observation(exists: true, attributes: ["stamp": "1"], content: Array(text.utf8))
     }
-    let removals = former.keys.filter { wanted[$0] == nil }.map {
+    let removals = previous.keys.filter { wanted[$0] == nil }.map {
       Change(id: Self.id($0), action: .remove, summary: "", reason: "")
     }
     var observedState = ObservedState(cluster)

@@ -207,17 +207,19 @@ import Values
   ])
   func overlaysNeedFileTypes(
     _ runtime: RuntimeSpec,
-    _ folder: String,
+    _ directory: String,
     _ count: Int
   ) {
-    let found = Self.faults(runtime) { $0.withoutFileTypes = [folder] }
+    let found = Self.faults(runtime) { $0.withoutFileTypes = [directory] }
     #expect(found.count == count)
     #expect(
       found.allSatisfy {
-        $0.description.contains("the file system of \(folder) does not support overlays")
+        $0.description.contains("the file system of \(directory) does not support overlays")
       }
     )
     #expect(found.allSatisfy { $0.remedy?.contains("mkfs.xfs -n ftype=1") == true })
-    #expect(Self.faults(runtime, roles: [.controlPlane]) { $0.withoutFileTypes = [folder] } == [])
+    #expect(
+      Self.faults(runtime, roles: [.controlPlane]) { $0.withoutFileTypes = [directory] } == []
+    )
   }
 }

@@ -21,14 +21,14 @@ struct ServerMoveTests {
 
   @Test(arguments: [[], ["a"]]) func aRepairIsAllowed(ready: [String]) {
     var observedState: ObservedState = observedState("a", "b")
-    observedState.running?.readyAtFormerServer = ready
+    observedState.running?.readyAtPreviousServer = ready
     #expect(observedState.serverMoveFaults.isEmpty)
   }
 
   @Test(arguments: [("a", true), ("ab", false)])
   func unlistedNodesCountAsReady(before: String, refuses: Bool) {
     var observedState: ObservedState = observedState(before, "b")
-    observedState.running?.readyAtFormerServer = nil
+    observedState.running?.readyAtPreviousServer = nil
     let text: String = observedState.serverMoveFaults.map(\.description).joined()
     #expect(text.contains("systemctl stop kube-apiserver") == refuses)
   }
@@ -60,7 +60,7 @@ struct ServerMoveTests {
   @Test(arguments: [true, false]) func aBusyServerKeepsTheEndpointOfALostCA(listens: Bool) {
     var observedState: ObservedState = observedState("a", "a")
     observedState.cluster.controlPlane.endpoint = Endpoint(host: "new", port: 6443)
-    let ports = listens ? [ListeningPort(port: 6443, program: APIServer.name)] : []
+    let ports = listens ? [ListeningPort(port: 6443, binary: APIServer.name)] : []
     observedState.facts["a"] = HostFacts(hostname: "a", listening: ports)
     var keys = ObservedState.Keys(authority: Digest(of: "ca"))
     keys.borrowedNames["a"] = ["old"]
@@ -95,7 +95,7 @@ struct ServerMoveTests {
       return host
     }
     observedState.running = RunningCluster()
-    observedState.running?.readyAtFormerServer = hosts.map(\.name)
+    observedState.running?.readyAtPreviousServer = hosts.map(\.name)
     return observedState
   }
 }

@@ -20,7 +20,10 @@ struct ServiceFileTests {
     let unitFile = File(path: "/etc/systemd/system/\(service)", text: "--a=\(flag)\n", reason: "")
     let own = files.sorted(by: <).map { Resource.file(File(path: $0, text: $1, reason: "")) }
     var unit = Unit(name: service, dependsOn: [unitFile.id], reason: "")
-    unit.otherFiles = FileReaders(own + [.file(unitFile)]).files(among: own.map(\.id), readBy: unit)
+    unit.otherFiles = FileConsumers(own + [.file(unitFile)]).files(
+      among: own.map(\.id),
+      readBy: unit
+    )
     return own.map { StagedResource(.prepare, $0) }
       + [StagedResource(stage, .file(unitFile)), StagedResource(stage, .unit(unit))]
   }
@@ -36,8 +39,8 @@ struct ServiceFileTests {
       observed[file.id] = Observation(exists: true, attributes: attributes, content: file.bytes)
     }
     for case .unit(let unit) in resources {
-      let stamp = unit.stamp(HostScript.fingerprints(of: resources))
-      let attributes = ["active": "active", "enabled": "enabled", "stamp": stamp]
+      let configHash = unit.configHash(HostScript.fingerprints(of: resources))
+      let attributes = ["active": "active", "enabled": "enabled", "stamp": configHash]
       observed[unit.id] = Observation(exists: true, attributes: attributes)
     }
     let manifest = resources.map { ManifestEntry(id: $0.id) }

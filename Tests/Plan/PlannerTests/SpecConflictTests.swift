@@ -32,7 +32,7 @@ struct SpecConflictTests {
   }
 
   @Test mutating func aRunningAPIServerMoves() {
-    facts.listening = [ListeningPort(port: 6443, program: "kube-apiserver")]
+    facts.listening = [ListeningPort(port: 6443, binary: "kube-apiserver")]
     #expect(found == [])
     cluster.controlPlane.apiPort = 7443
     #expect(found == ["its API server moves from port 6443 to 7443"])

@@ -94,7 +94,7 @@ extension HostConflictTests {
     let arm = "elf 7f454c4601010100000000000000000003002800"
     try Self.expect(isRefused ? .refuses("install a 64-bit system") : .nothing, arm) {
       $0.kubernetes.version = KubernetesVersion(1, minor, 0)
-      if hasOwn { $0.artifacts.sources.append(.folder("binaries")) }
+      if hasOwn { $0.artifacts.sources.append(.directory("binaries")) }
     }
     try Self.expect(.nothing, arm, members: ["a", "b"])
   }

@@ -21,7 +21,7 @@ import Values
     )
   }
 
-  struct Way: Sendable {
+  struct Case: Sendable {
     var servers: [String]
     var kubelets: [String] = []
     var wanted: String
@@ -29,20 +29,20 @@ import Values
   }
 
   @Test(arguments: [
-    Way(servers: [], wanted: "1.30.1", minors: ["1.30"]),
-    Way(servers: ["1.30.1"], wanted: "1.30.4", minors: ["1.30"]),
-    Way(servers: ["1.30.1"], wanted: "1.33.0", minors: ["1.31", "1.32", "1.33"]),
+    Case(servers: [], wanted: "1.30.1", minors: ["1.30"]),
+    Case(servers: ["1.30.1"], wanted: "1.30.4", minors: ["1.30"]),
+    Case(servers: ["1.30.1"], wanted: "1.33.0", minors: ["1.31", "1.32", "1.33"]),
     // An interrupted upgrade comes to its end first.
-    Way(servers: ["1.31.1", "1.30.1"], wanted: "1.33.0", minors: ["1.31", "1.32", "1.33"]),
-    Way(
+    Case(servers: ["1.31.1", "1.30.1"], wanted: "1.33.0", minors: ["1.31", "1.32", "1.33"]),
+    Case(
       servers: ["1.31.1", "1.31.1"],
       kubelets: ["1.31.1", "1.30.1"],
       wanted: "1.32.0",
       minors: ["1.31", "1.32"]
     ),
-    Way(servers: ["1.31.1"], kubelets: ["1.30.1"], wanted: "1.31.1", minors: ["1.31"]),
+    Case(servers: ["1.31.1"], kubelets: ["1.30.1"], wanted: "1.31.1", minors: ["1.31"]),
   ])
-  func oneMinorAfterTheOther(way: Way) {
+  func oneMinorAfterTheOther(way: Case) {
     let running = RunningCluster(
       releases: Dictionary(
         uniqueKeysWithValues: way.servers.enumerated().map { ("\($0)", Self.release($1)) }

@@ -122,7 +122,7 @@ import Testing
     try await sandbox.converge([Self.package("former")])
     let desired = [Self.package("engine")]
     let changes = try await sandbox.changes(for: desired).filter { $0.action != .remove }
-    #expect(try await sandbox.run(try sandbox.program(for: desired, changes)).exitCode == 0)
+    #expect(try await sandbox.run(try sandbox.script(for: desired, changes)).exitCode == 0)
     #expect(try await Self.installed(in: sandbox) == "engine ")
   }
 
@@ -194,7 +194,7 @@ import Testing
     let sandbox = try await Self.host(
       isSplit ? ["engine": "", "client": "Command: ask"] : ["engine": "Command: ask"]
     )
-    var client = Package(name: "client", manager: "apt", program: "ask", reason: "a test")
+    var client = Package(name: "client", manager: "apt", binary: "ask", reason: "a test")
     client.isFallback = true
     let desired = [Self.package("engine"), .package(client)]
     try await sandbox.converge(desired)
@@ -230,7 +230,7 @@ import Testing
     )
     let desired = [.aptKey(key), .file(source), Self.package("engine")]
     let changes = try await sandbox.changes(for: desired)
-    let result = try await sandbox.run(try sandbox.program(for: desired, changes))
+    let result = try await sandbox.run(try sandbox.script(for: desired, changes))
     #expect((result.exitCode == 0) == isRight, "\(Unexpected(result))")
     #expect(sandbox.text(of: key.path) == sandbox.text(of: "/repo/Release.key"))
     #expect(try await Self.installed(in: sandbox) == (isRight ? "engine " : ""))

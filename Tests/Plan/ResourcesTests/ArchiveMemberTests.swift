@@ -84,18 +84,24 @@ import Values
     _ = try await sandbox.run(damage)
     #expect(try await Self.comparable(binary, in: sandbox) == nil)
     let reset = try await sandbox.reset()
-    #expect(reset.exitCode == 0 && !sandbox.exists(HostScript.stateFolder))
+    #expect(reset.exitCode == 0 && !sandbox.exists(HostScript.stateDirectory))
   }
 
-  @Test func aHostWithoutARecordKeepsItsBinaryAndItsStamps() async throws {
+  @Test func aHostWithoutARecordKeepsItsBinaryAndItsConfigHashes() async throws {
     let sandbox = try await Sandbox()
     let binary = try await Self.publish(in: sandbox)
-    let former = Binary(path: binary.path, digest: Self.content, size: 3, source: "one", reason: "")
-    try await sandbox.converge([.binary(former)])
+    let previous = Binary(
+      path: binary.path,
+      digest: Self.content,
+      size: 3,
+      source: "one",
+      reason: ""
+    )
+    try await sandbox.converge([.binary(previous)])
     #expect(try await Self.comparable(binary, in: sandbox) == nil)
     let resolved = binary.resolved(by: [Self.known(binary)])
     #expect(try await sandbox.changes(for: [.binary(resolved)]).isEmpty)
-    #expect(resolved.fingerprint == former.fingerprint)
+    #expect(resolved.fingerprint == previous.fingerprint)
   }
 
   @Test func anotherArchiveIsNotUnpacked() async throws {

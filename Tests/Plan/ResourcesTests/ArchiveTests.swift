@@ -29,11 +29,11 @@ import Values
     let result = try await Command.run(["sh", "-c", script, "pack", sandbox.root, text, shim, tool])
     try #require(result.exitCode == 0, "\(result.error)")
     let archive = UnpackedArchive(
-      folder: "/opt/demo",
+      directory: "/opt/demo",
       archive: "/tmp/archive.\(tool)",
       digest: Digest(of: text),
       top: "opt/demo",
-      programs: ["bin/shim"],
+      binaries: ["bin/shim"],
       reason: "a sandbox"
     )
     return [.unpacked(archive)]
@@ -62,7 +62,7 @@ import Values
   }
 
   @Test(arguments: Userland.allCases, [true, false])
-  func aBadArchiveLeavesTheFormerRelease(_ userland: Userland, isCut: Bool) async throws {
+  func aBadArchiveLeavesThePreviousRelease(_ userland: Userland, isCut: Bool) async throws {
     let sandbox = try await Sandbox(userland)
     try await sandbox.converge(Self.pack("old", in: sandbox))
     let new = try await Self.pack("new", in: sandbox, shim: isCut ? "shim" : "other")
@@ -76,7 +76,7 @@ import Values
   }
 
   @Test(arguments: Userland.allCases)
-  func aFolderOfSomebodyElseStays(_ userland: Userland) async throws {
+  func aDirectoryOfSomebodyElseStays(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     let desired = try await Self.pack("new", in: sandbox)
     try sandbox.write("theirs\n", to: "/opt/demo/bin/shim")
@@ -89,16 +89,16 @@ import Values
   }
 
   @Test(arguments: Userland.allCases)
-  func findsRequiredPrograms(_ userland: Userland) async throws {
+  func findsRequiredBinaries(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     try sandbox.write("#!/bin/sh\n", to: "/opt/a shim", mode: 0o755)
     let paths = ["/opt/a shim", "systemctl", "/opt/none", "none", "/opt", "/etc/passwd"]
-    let programs = paths.map {
-      Resource.program(RequiredProgram(path: $0, packages: [], configuration: "", reason: ""))
+    let binaries = paths.map {
+      Resource.requiredBinary(RequiredBinary(path: $0, packages: [], configuration: "", reason: ""))
     }
-    let report = try await sandbox.run(HostScript.observe(programs)).output
+    let report = try await sandbox.run(HostScript.observe(binaries)).output
     let observed = try HostScript.parse(observations: report)
-    #expect(programs.map { observed[$0.id]?.exists } == [true, true, false, false, false, false])
-    #expect(try await sandbox.changes(for: programs).isEmpty)
+    #expect(binaries.map { observed[$0.id]?.exists } == [true, true, false, false, false, false])
+    #expect(try await sandbox.changes(for: binaries).isEmpty)
   }
 }

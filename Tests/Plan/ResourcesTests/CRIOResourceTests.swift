@@ -17,7 +17,7 @@ import Values
   )
 
   private static let example: [Resource] = [
-    .absence(Absence(path: "/etc/cni/net.d/100-crio-bridge.conf", reason: "example"))
+    .absence(AbsentFile(path: "/etc/cni/net.d/100-crio-bridge.conf", reason: "example"))
   ]
 
   @Test("what must not be there goes, and is put back by reset", arguments: Userland.allCases)
@@ -51,8 +51,8 @@ import Values
       manager: manager,
       upgrade: PackageUpgrade(
         minor: Minor(1, 37),
-        program: "/stub/kubelet",
-        programMinor: Minor(1, 37)
+        binary: "/stub/kubelet",
+        binaryMinor: Minor(1, 37)
       ),
       reason: "a test"
     )

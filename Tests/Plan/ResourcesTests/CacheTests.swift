@@ -20,10 +20,10 @@ import Values
         reason: "a test needs it"
       )
     }
-    let folder = "/var/lib/kubewright/cache"
+    let directory = "/var/lib/kubewright/cache"
     let (kept, old) = (wanted.map(\.digest.hex), Digest(of: "old").hex)
     for name in [kept[0], "\(kept[1]).77.part", old, "\(old).new"] {
-      try sandbox.write("x", to: "\(folder)/\(name)")
+      try sandbox.write("x", to: "\(directory)/\(name)")
     }
     let script = HostScript.cached(wanted.map(\.digest), desired: wanted.map { .binary($0) })
     // The second time, there is nothing to do.
@@ -31,9 +31,10 @@ import Values
       let result = try await sandbox.run(script)
       #expect(result.exitCode == 0 && result.error.isEmpty && result.output == "\(kept[0])\n")
       #expect(
-        sandbox.exists("\(folder)/\(kept[0])") && sandbox.exists("\(folder)/\(kept[1]).77.part")
+        sandbox.exists("\(directory)/\(kept[0])")
+          && sandbox.exists("\(directory)/\(kept[1]).77.part")
       )
-      #expect(!sandbox.exists("\(folder)/\(old)") && !sandbox.exists("\(folder)/\(old).new"))
+      #expect(!sandbox.exists("\(directory)/\(old)") && !sandbox.exists("\(directory)/\(old).new"))
     }
     // A new host has no cache yet.
     let new = try await Sandbox(userland).run(script)

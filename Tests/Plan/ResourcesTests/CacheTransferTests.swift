@@ -8,7 +8,7 @@ import Values
 
 /// The real curl and BusyBox's wget download from BusyBox's httpd, on the loopback of a sandbox.
 @Suite(.needsRoot) struct CacheTransferTests {
-  private static let cache = "\(HostScript.stateFolder)/cache"
+  private static let cache = "\(HostScript.stateDirectory)/cache"
   private static let content = String(repeating: "0123456789", count: 10_000)
 
   private static func binary(_ content: String, at url: String) -> Binary {
@@ -87,16 +87,16 @@ import Values
     #expect(sandbox.text(of: "/tmp/names") == "")
   }
 
-  @Test(arguments: ["tar", "gzip"]) func onlyArchivesNeedAnUnpacker(_ program: String) async throws
+  @Test(arguments: ["tar", "gzip"]) func onlyArchivesNeedAnUnpacker(_ script: String) async throws
   {
     let whole = Self.binary(Self.content, at: "http://127.0.0.1/whole")
     let reports = try await Self.download(
       [whole, Self.binary("one", at: "http://127.0.0.1/all.tgz#bin/one")],
-      after: "mount --bind /dev/null /usr/bin/\(program); hash -r",
+      after: "mount --bind /dev/null /usr/bin/\(script); hash -r",
       in: Sandbox()
     )
     #expect(reports.count == 2 && reports.contains(.verified(whole.digest)))
-    #expect(reports.contains(.failed("it has no \(program) to unpack archives")))
+    #expect(reports.contains(.failed("it has no \(script) to unpack archives")))
   }
 
   @Test func theProxyOfTheSpecIsUsedBeforeTheHostHasIt() async throws {

@@ -42,7 +42,7 @@ import Values
   }
 
   @Test("what somebody changed is put right", arguments: Userland.allCases)
-  func mends(_ userland: Userland) async throws {
+  func repairs(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     try await sandbox.converge(Samples.all)
     let file = File(path: "/etc/demo/file2", text: "", reason: "")
@@ -110,8 +110,8 @@ import Values
       let sandbox = try await Sandbox(userland)
       try sandbox.write("theirs\n", to: "/etc/demo/file2")
       let before = try await sandbox.snapshot()
-      let program = try sandbox.program(for: desired, await sandbox.changes(for: desired))
-      let result = try await sandbox.runKilling(program, at: point)
+      let script = try sandbox.script(for: desired, await sandbox.changes(for: desired))
+      let result = try await sandbox.runKilling(script, at: point)
       killed = result.exitCode != 0
       let context = "killed at command \(point)"
       try await sandbox.converge(desired)
@@ -142,8 +142,8 @@ import Values
 }
 
 extension Sandbox {
-  /// Runs `program` and kills its shell when it starts the `point`th command that writes.
-  func runKilling(_ program: String, at point: Int) async throws -> Command.Result {
+  /// Runs `script` and kills its shell when it starts the `point`th command that writes.
+  func runKilling(_ script: String, at point: Int) async throws -> Command.Result {
     for name in [
       "mv", "chmod", "chown", "sync", "ln", "mkdir", "rm", "cat", "cp", "tail", "rmdir",
       "systemctl",
@@ -164,6 +164,6 @@ extension Sandbox {
       )
     }
     _ = try await Command.run("rm", "-f", root + "/kill/count")
-    return try await run("echo $$ >/kill/shell\n" + program, path: "/kill:")
+    return try await run("echo $$ >/kill/shell\n" + script, path: "/kill:")
   }
 }

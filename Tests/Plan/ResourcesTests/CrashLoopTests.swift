@@ -29,8 +29,8 @@ import Testing
     try sandbox.write("\(times) \(status)\n", to: "/stub/falling/demo.service")
     // Seconds that nobody has to wait for, counted.
     try sandbox.write("#!/bin/sh\necho look >>/stub/looks\n", to: "/stub/sleep", mode: 0o755)
-    let program = try sandbox.program(for: desired, await sandbox.changes(for: desired))
-    let result = try await sandbox.run(program)
+    let script = try sandbox.script(for: desired, await sandbox.changes(for: desired))
+    let result = try await sandbox.run(script)
     let event = result.output.split(separator: "\n").compactMap {
       HostScript.parse(resultLine: String($0))
     }.last

@@ -8,7 +8,7 @@ import Testing
 /// The probe for the mounts and links of data directories, with real mounts.
 @Suite(.needsRoot) struct DiskProbeTests {
   private func disks(_ sandbox: Sandbox, after commands: String) async throws -> DataDisks? {
-    let result = try await sandbox.run(commands + "\n" + Probe.program())
+    let result = try await sandbox.run(commands + "\n" + Probe.script())
     #expect(result.error.isEmpty, "\(result.error)")
     return try Probe.parse(result.output).facts.disks
   }

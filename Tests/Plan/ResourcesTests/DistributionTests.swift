@@ -16,7 +16,7 @@ import Testing
     """
 
   @Test("SUSE calls ctr otherwise", arguments: Userland.allCases, ["ctr", "containerd-ctr"])
-  func images(_ userland: Userland, _ program: String) async throws {
+  func images(_ userland: Userland, _ script: String) async throws {
     let sandbox = try await Sandbox(userland)
     try await Command.run("python3", "-c", Self.sockets, sandbox.root + "/run/containerd")
     try sandbox.write(
@@ -30,7 +30,7 @@ import Testing
       esac
 
       """,
-      to: "/stub/\(program)",
+      to: "/stub/\(script)",
       mode: 0o755
     )
     let image = ContainerImage(
@@ -78,20 +78,20 @@ import Testing
   @Test("read-only directories of programs are found", arguments: Userland.wrappable)
   func readOnly(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
-    func folders() async throws -> [String]? {
-      try Probe.parse(try await sandbox.run(Probe.program()).output).facts.readOnlyFolders
+    func directories() async throws -> [String]? {
+      try Probe.parse(try await sandbox.run(Probe.script()).output).facts.readOnlyFolders
     }
-    #expect(try await folders() == ["/usr/local/bin", "/usr"])
+    #expect(try await directories() == ["/usr/local/bin", "/usr"])
     // A writable file system at /usr/local.
     try sandbox.write("", to: "/local/share/file")
-    #expect(try await folders() == ["/usr"])
+    #expect(try await directories() == ["/usr"])
   }
 
   @Test("the template of /etc/hosts is found", arguments: Userland.allCases)
   func hostsTemplate(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     func template() async throws -> String? {
-      try Probe.parse(try await sandbox.run(Probe.program()).output).facts.hostsTemplate
+      try Probe.parse(try await sandbox.run(Probe.script()).output).facts.hostsTemplate
     }
     let path = "/etc/cloud/templates/hosts.debian.tmpl"
     try sandbox.write("127.0.0.1 localhost\n", to: path)

@@ -13,8 +13,8 @@ import Foundation
 
 /// The data of an etcd service that somebody else set up.
 @Suite(.needsRoot) struct EtcdDataTests {
-  private static func desired(_ folder: String) -> [Resource] {
-    [.etcdData(EtcdData(folder: folder, reason: "stays"))]
+  private static func desired(_ directory: String) -> [Resource] {
+    [.etcdData(EtcdData(directory: directory, reason: "stays"))]
   }
 
   private static func host(_ userland: Userland, data: [String]) async throws -> Sandbox {
@@ -23,12 +23,14 @@ import Foundation
     try sandbox.write("root:x:0:\netcd:x:77:\n", to: "/etc/group")
     try sandbox.write("", to: "/var/lib/etcd/.keep")
     try sandbox.write("", to: "/etc/systemd/system/etcd.service")
-    for folder in data { try sandbox.write("state of \(folder)", to: "\(folder)/member/snap/db") }
+    for directory in data {
+      try sandbox.write("state of \(directory)", to: "\(directory)/member/snap/db")
+    }
     return sandbox
   }
 
   @Test(arguments: Userland.allCases)
-  func `the service ends, and its data get another owner in their folder`(_ userland: Userland)
+  func `the service ends, and its data get another owner in their directory`(_ userland: Userland)
     async throws
   {
     let sandbox = try await Self.host(userland, data: ["/opt/data"])
@@ -52,7 +54,7 @@ import Foundation
     #expect(sandbox.unitCalls() == [])
   }
 
-  @Test func `data in etcd's usual folder only get another owner`() async throws {
+  @Test func `data in etcd's usual directory only get another owner`() async throws {
     let sandbox = try await Self.host(.dash, data: ["/var/lib/etcd"])
     try await sandbox.converge(Self.desired("/var/lib/etcd"))
     #expect(try await sandbox.snapshot().contains("d 755 77 77 var/lib/etcd/member -> "))
@@ -66,8 +68,8 @@ import Foundation
     for isOlder in [true, false] {
       let sandbox = try await Sandbox(userland)
       if isOlder { try sandbox.write("older", to: "/var/lib/etcd/member/wal/0.wal") }
-      let folder = Directory(path: "/var/lib/etcd", ownsContents: true, reason: "etcd's data")
-      try await sandbox.converge([.directory(folder)])
+      let directory = Directory(path: "/var/lib/etcd", ownsContents: true, reason: "etcd's data")
+      try await sandbox.converge([.directory(directory)])
       try sandbox.write("newest", to: "/var/lib/etcd/member/wal/0.wal")
       #expect(try await sandbox.reset().exitCode == 0)
       #expect(!sandbox.exists("/var/lib/etcd/member"))

@@ -18,21 +18,21 @@ import Values
     version: String? = nil
   ) async throws -> HostFacts {
     let sandbox = try await Sandbox(userland)
-    func program(_ name: String, _ says: String, fails: Bool = false) throws {
+    func script(_ name: String, _ says: String, fails: Bool = false) throws {
       try sandbox.write(says + "\n", to: "/stub/\(name).says")
       let text = "#!/bin/sh\n\(fails ? "exit 1" : "cat /stub/\(name).says")\n"
       try sandbox.write(text, to: "/stub/\(name)", mode: 0o755)
     }
-    try program("iptables", rules)
-    try program("ip6tables", ipv6Rules)
-    try program("nft", ruleset)
+    try script("iptables", rules)
+    try script("ip6tables", ipv6Rules)
+    try script("nft", ruleset)
     try sandbox.write(Self.nft, to: "/stub/nft", mode: 0o755)
-    try program("busctl", bus, fails: bus.isEmpty)
+    try script("busctl", bus, fails: bus.isEmpty)
     if let version {
-      try program("firewall-cmd", version)
+      try script("firewall-cmd", version)
       try sandbox.write("", to: "/stub/active/firewalld.service")
     }
-    let result = try await sandbox.run(Probe.program())
+    let result = try await sandbox.run(Probe.script())
     #expect(result.exitCode == 0 && result.error.isEmpty, "\(result.error)")
     return try Probe.parse(result.output).facts
   }
@@ -68,7 +68,7 @@ import Values
     for path in ["/stub/systemctl", sign] {
       try sandbox.write("#!/bin/sh\necho timed out >&2\nexit 1\n", to: path, mode: 0o755)
     }
-    let result = try await sandbox.run(Probe.program())
+    let result = try await sandbox.run(Probe.script())
     #expect(Int(result.exitCode) == Probe.silentSystemd && result.error.contains("timed out"))
   }
 

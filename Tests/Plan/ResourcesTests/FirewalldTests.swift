@@ -109,7 +109,7 @@ import Values
     let sandbox = try await Self.sandbox(userland)
     try sandbox.write(Self.zones + "  ports: 2222/tcp\n", to: "/stub/zones.now")
     let changes = try await sandbox.changes(for: Self.policies())
-    let result = try await sandbox.run(sandbox.program(for: Self.policies(), changes))
+    let result = try await sandbox.run(sandbox.script(for: Self.policies(), changes))
     #expect(result.exitCode == 1)
     let failure = try #require(
       result.output.split(separator: "\n").compactMap {
@@ -130,8 +130,8 @@ import Values
     let sandbox = try await Self.sandbox(.dash)
     // Debian's names lead through /etc/alternatives, which the sandbox lacks.
     for tool in ["iptables", "iptables-save", "iptables-restore"] {
-      let program = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
-      try await Command.run("ln", "-s", String(program.dropLast()), sandbox.root + "/stub/" + tool)
+      let script = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
+      try await Command.run("ln", "-s", String(script.dropLast()), sandbox.root + "/stub/" + tool)
     }
     let emptying = "--reload)\n    iptables -t nat -F\n    iptables -t nat -X\n"
     try sandbox.write(
@@ -140,7 +140,7 @@ import Values
       mode: 0o755
     )
     let changes = try await sandbox.changes(for: Self.policies())
-    try sandbox.write(try sandbox.program(for: Self.policies(), changes), to: "/apply.sh")
+    try sandbox.write(try sandbox.script(for: Self.policies(), changes), to: "/apply.sh")
     let result = try await sandbox.run(
       """
       set -e
@@ -200,8 +200,8 @@ import Values
     #expect(Self.rules(sandbox).allSatisfy { $0.count == 3 && $0[2].contains("--dport 3 ") })
     // Somebody takes one away that is in force, as a reload would.
     _ = try await sandbox.run("echo '\(Self.theirs)' >/stub/direct.now\n")
-    let mended = try await sandbox.converge(Self.direct(1, 3))
-    #expect(mended.map(\.summary) == ["2 missing"])
+    let repaired = try await sandbox.converge(Self.direct(1, 3))
+    #expect(repaired.map(\.summary) == ["2 missing"])
     #expect(Self.rules(sandbox)[0] == Self.rules(sandbox)[1])
     #expect(try await sandbox.reset().exitCode == 0)
     #expect(Self.rules(sandbox) == [[Self.theirs], [Self.theirs]])
@@ -220,13 +220,13 @@ import Values
     for desired in [Self.policies(), Self.direct(1, 2)] {
       let sandbox = try await Self.sandbox(.dash)
       let changes = try await sandbox.changes(for: desired)
-      let apply = try sandbox.program(for: desired, changes)
+      let apply = try sandbox.script(for: desired, changes)
       try await sandbox.converge(desired)
       let manifest = try sandbox.manifest().entries
-      for program in [
+      for script in [
         apply, HostScript.observe(desired), HostScript.reset(cluster: "demo", manifest: manifest),
       ] {
-        #expect(try await ShellText.complaints(about: program) == [])
+        #expect(try await ShellText.complaints(about: script) == [])
       }
     }
   }

@@ -18,7 +18,7 @@ import Testing
     let changes = try await sandbox.changes(for: desired)
     #expect(changes.map(\.action) == [adds ? .create : .remove])
     let result = try await sandbox.run(
-      sandbox.program(for: desired, changes),
+      sandbox.script(for: desired, changes),
       after: """
         cp -a \(Self.state) /tmp/state
         mount -t tmpfs -o size=64k full \(Self.state)
@@ -48,7 +48,7 @@ import Testing
     )
     let desired: [Resource] = [.block(block)]
     let result = try await sandbox.run(
-      sandbox.program(for: desired, await sandbox.changes(for: desired)),
+      sandbox.script(for: desired, await sandbox.changes(for: desired)),
       after: """
         mkdir /tmp/full
         mount -t tmpfs -o size=64k full /tmp/full
@@ -64,19 +64,19 @@ import Testing
 }
 
 extension Sandbox {
-  /// Runs `program` between two scripts, with no space left on the file system of `folder`.
+  /// Runs `script` between two scripts, with no space left on the file system of `directory`.
   fileprivate func run(
-    _ program: String,
+    _ script: String,
     after preparation: String,
-    filling folder: String,
+    filling directory: String,
     before conclusion: String
   ) async throws -> Command.Result {
-    try write(program, to: "/tmp/program")
+    try write(script, to: "/tmp/program")
     let shell = "/usr/bin/" + userland.shell.joined(separator: " ")
     return try await run(
       """
       \(preparation)
-      cat /dev/zero >\(folder)/filler 2>/dev/null
+      cat /dev/zero >\(directory)/filler 2>/dev/null
       \(shell) /tmp/program
       code=$?
       \(conclusion)

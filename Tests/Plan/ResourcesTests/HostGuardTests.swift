@@ -10,7 +10,7 @@ import Values
 /// The check of owner and identity before a script, in real shells.
 @Suite(.needsRoot) struct HostGuardTests {
   private static let ours = Digest(of: "ours")
-  private static let state = HostScript.stateFolder
+  private static let state = HostScript.stateDirectory
   private static let flash = "/mnt/flash/kubernetes" + state
 
   private func expecting(
@@ -22,23 +22,23 @@ import Values
     HostGuard(cluster: cluster, owner: owner, machine: machine, isOnFlash: isOnFlash)
   }
 
-  private func member(_ userland: Userland, _ identity: String?, in folder: String = Self.state)
+  private func member(_ userland: Userland, _ identity: String?, in directory: String = Self.state)
     async throws -> Sandbox
   {
     let sandbox = try await Sandbox(userland)
-    try sandbox.write(Manifest.header(cluster: "demo") + "\n", to: folder + "/manifest")
-    try sandbox.write(Self.ours.hex + "\n", to: folder + "/owner")
-    if let identity { try sandbox.write(identity, to: folder + "/identity") }
+    try sandbox.write(Manifest.header(cluster: "demo") + "\n", to: directory + "/manifest")
+    try sandbox.write(Self.ours.hex + "\n", to: directory + "/owner")
+    if let identity { try sandbox.write(identity, to: directory + "/identity") }
     return sandbox
   }
 
   private func facts(_ sandbox: Sandbox) async throws -> HostFacts {
-    try Probe.parse(try await sandbox.run(Probe.program()).output).facts
+    try Probe.parse(try await sandbox.run(Probe.script()).output).facts
   }
 
   @Test(arguments: Userland.allCases, [state, flash])
-  func onlyTheExpectedMachineRunsAScript(_ userland: Userland, _ folder: String) async throws {
-    let sandbox = try await member(userland, "ab12 one\n", in: folder)
+  func onlyTheExpectedMachineRunsAScript(_ userland: Userland, _ directory: String) async throws {
+    let sandbox = try await member(userland, "ab12 one\n", in: directory)
     let found = try await facts(sandbox)
     #expect(found.identity == MachineIdentity(id: "ab12", host: "one") && found.owner == Self.ours)
     let before = try await sandbox.snapshot()
@@ -49,7 +49,7 @@ import Values
       (.known(id: "ab12"), Self.ours, true), (.new(id: "ab12"), Self.ours, true),
     ]
     for (machine, owner, runs) in cases {
-      let expected = expecting(machine, owner: owner, isOnFlash: folder == Self.flash)
+      let expected = expecting(machine, owner: owner, isOnFlash: directory == Self.flash)
       let text = "set -e\necho out\n(exit 3)\necho more\n"
       for script in [expected.checked(text), expected.locked(text)] {
         let result = try await sandbox.run(script)

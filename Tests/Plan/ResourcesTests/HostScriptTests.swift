@@ -56,22 +56,22 @@ import Foundation
       HostScript.reset(cluster: "demo", manifest: every.map { ManifestEntry(id: $0.id) }),
     ]
   )
-  func shellcheck(_ program: String) async throws {
-    #expect(try await ShellText.complaints(about: program) == [])
+  func shellcheck(_ script: String) async throws {
+    #expect(try await ShellText.complaints(about: script) == [])
   }
 
   @Test("a program that arrives in part does nothing", arguments: Userland.allCases)
   func truncated(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     let before = try await sandbox.snapshot()
-    let program = Self.apply([
+    let script = Self.apply([
       Samples.all[0], Samples.files[5], Samples.odd[2], .file(Samples.secret),
     ])
-    let whole = Array(program.utf8)
+    let whole = Array(script.utf8)
     // Up to the brace that ends the last line's group, behind which it is whole.
     let end = whole.count - "} </dev/null\n".utf8.count
     // The name of a function may begin with that of another one.
-    let names = program.ranges(of: "\nstep").map { program[..<$0.upperBound].utf8.count }
+    let names = script.ranges(of: "\nstep").map { script[..<$0.upperBound].utf8.count }
     let cuts = stride(from: 1, to: end, by: 97).map { $0 } + names + ((end - 40)...end)
     for cut in cuts {
       let part = String(decoding: whole[..<cut], as: UTF8.self)
@@ -125,8 +125,8 @@ import Foundation
     let later = File(path: "/etc/later", text: "later\n", reason: "later")
     let desired: [Resource] = [.unit(Samples.unit(on: [])), .file(later)]
     try sandbox.write("", to: "/stub/failing/demo.service")
-    let program = try sandbox.program(for: desired, await sandbox.changes(for: desired))
-    let result = try await sandbox.run(program)
+    let script = try sandbox.script(for: desired, await sandbox.changes(for: desired))
+    let result = try await sandbox.run(script)
     #expect(result.exitCode == 1)
     let events = result.output.split(separator: "\n").compactMap {
       HostScript.parse(resultLine: String($0))
@@ -149,7 +149,7 @@ import Foundation
     ]
     let changes = try await sandbox.changes(for: desired)
     #expect(changes.map(\.summary) == ["type directory -> file"])
-    let result = try await sandbox.run(sandbox.program(for: desired, changes))
+    let result = try await sandbox.run(sandbox.script(for: desired, changes))
     let event = result.output.split(separator: "\n").compactMap {
       HostScript.parse(resultLine: String($0))
     }.last
@@ -160,7 +160,7 @@ import Foundation
   @Test("another living run keeps us out, a dead one does not", arguments: Userland.allCases)
   func lock(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
-    let program = Self.apply([Samples.files[2]])
+    let script = Self.apply([Samples.files[2]])
     let living = """
       mkdir -p /var/lib/kubewright
       read -r boot </proc/sys/kernel/random/boot_id
@@ -170,7 +170,7 @@ import Foundation
       ln -s "1.$1.$boot" /var/lib/kubewright/lock
 
       """
-    let refused = try await sandbox.run(living + program)
+    let refused = try await sandbox.run(living + script)
     #expect(
       refused.exitCode == HostScript.busyExitCode
         && refused.error.contains("another run (process 1)"),
@@ -178,7 +178,7 @@ import Foundation
     )
     #expect(!sandbox.exists("/etc/demo/file2"))
     for stale in ["1.5.another-boot", "4194303.5.\(Self.bootID)", "1.0.\(Self.bootID)", "junk"] {
-      let result = try await sandbox.run("ln -sfn \(stale) /var/lib/kubewright/lock\n" + program)
+      let result = try await sandbox.run("ln -sfn \(stale) /var/lib/kubewright/lock\n" + script)
       #expect(result.exitCode == 0, "\(stale): \(Unexpected(result))")
       #expect(!sandbox.exists("/var/lib/kubewright/lock"))
     }
@@ -232,7 +232,7 @@ import Foundation
     let changes = try await sandbox.changes(for: changed)
     #expect(changes.map(\.action) == [.update, .restart])
     // The stage with the file runs, the one with the unit does not.
-    let result = try await sandbox.run(sandbox.program(for: changed, [changes[0]]))
+    let result = try await sandbox.run(sandbox.script(for: changed, [changes[0]]))
     #expect(result.exitCode == 0)
     #expect(try await sandbox.changes(for: changed).map(\.action) == [.restart])
     // Even when the file goes back to what the running unit read last.
@@ -270,12 +270,12 @@ import Foundation
 
 enum Golden {
   static func check(_ text: String, _ name: String, file: String = #filePath) throws {
-    let folder = String(file[..<(file.lastIndex(of: "/") ?? file.endIndex)]) + "/Goldens"
+    let directory = String(file[..<(file.lastIndex(of: "/") ?? file.endIndex)]) + "/Goldens"
     if getenv("KUBEWRIGHT_REGENERATE_GOLDENS") != nil {
-      try FileManager.default.createDirectory(atPath: folder, withIntermediateDirectories: true)
-      try Data(text.utf8).write(to: URL(filePath: "\(folder)/\(name)"))
+      try FileManager.default.createDirectory(atPath: directory, withIntermediateDirectories: true)
+      try Data(text.utf8).write(to: URL(filePath: "\(directory)/\(name)"))
     }
-    let golden = FileManager.default.contents(atPath: "\(folder)/\(name)")
+    let golden = FileManager.default.contents(atPath: "\(directory)/\(name)")
     #expect(golden.map { String(decoding: $0, as: UTF8.self) } == text, "\(name) differs")
   }
 }

@@ -44,7 +44,7 @@ import Values
     let sandbox = try await Sandbox()
     try sandbox.write("#!/bin/sh\nexit 1\n", to: "/stub/dpkg-query", mode: 0o755)
     let package: [Resource] = [
-      .package(Package(name: "containerd", manager: "apt", program: "demo-runtime", reason: "x"))
+      .package(Package(name: "containerd", manager: "apt", binary: "demo-runtime", reason: "x"))
     ]
     #expect(try await sandbox.changes(for: package).count == 1)
     let held = "#!/bin/sh\nprintf 'hold ok installed/containerd '\n"
@@ -220,11 +220,11 @@ import Values
   func silentFailure(command: String, log: [String], message: String) async throws {
     let sandbox = try await Sandbox()
     let swap: [Resource] = [.swap(SwapOff(reason: "kubelet"))]
-    let program = try sandbox.program(for: swap, await sandbox.changes(for: swap))
+    let script = try sandbox.script(for: swap, await sandbox.changes(for: swap))
     try sandbox.write("#!/bin/sh\n", to: "/stub/swapoff", mode: 0o755)
     try activate(swap: "/dev/b", in: sandbox)
     try sandbox.write("#!/bin/sh\nexit 32\n", to: "/stub/\(command)", mode: 0o755)
-    let event = try await sandbox.run(program).output.split(separator: "\n").compactMap {
+    let event = try await sandbox.run(script).output.split(separator: "\n").compactMap {
       HostScript.parse(resultLine: String($0))
     }.last
     #expect(event?.phase == .fail && event?.log == log)
@@ -322,7 +322,7 @@ import Values
     }
     try sandbox.write(states.joined(), to: "/var/lib/apt/extended_states")
     let packages = ["conntrack", "containerd", "socat", "missing"].map {
-      Package(name: $0, manager: "apt", program: $0 == "containerd" ? $0 : nil, reason: "a test")
+      Package(name: $0, manager: "apt", binary: $0 == "containerd" ? $0 : nil, reason: "a test")
     }
     let kept: [Resource] = [.keptPackages(try #require(KeptPackages(packages)))]
     let changes = try await sandbox.converge(kept)
@@ -416,8 +416,8 @@ import Values
     try sandbox.write(HostScript.reset(cluster: "demo", manifest: [entry, data]), to: "/reset.sh")
     // Debian's names lead through /etc/alternatives, which the sandbox lacks.
     for tool in ["iptables", "ip6tables"].flatMap({ [$0, "\($0)-save", "\($0)-restore"] }) {
-      let program = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
-      try await Command.run("ln", "-s", String(program.dropLast()), sandbox.root + "/stub/" + tool)
+      let script = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
+      try await Command.run("ln", "-s", String(script.dropLast()), sandbox.root + "/stub/" + tool)
     }
     let result = try await sandbox.run(
       """
@@ -499,7 +499,7 @@ import Values
       to: "/stub/curl",
       mode: 0o755
     )
-    let program = HostScript.apply(
+    let script = HostScript.apply(
       ApplyRequest(
         cluster: "demo",
         host: "one",
@@ -509,7 +509,7 @@ import Values
         manifest: []
       )
     )
-    let result = try await sandbox.run(program)
+    let result = try await sandbox.run(script)
     #expect(result.exitCode == (right ? 0 : 1))
     #expect(sandbox.exists(binary.path) == right)
     if !right {

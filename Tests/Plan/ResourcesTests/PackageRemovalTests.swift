@@ -28,8 +28,8 @@ import Testing
       }.joined(),
       to: "/var/lib/dpkg/status"
     )
-    let folders = ["info", "updates"].map { "\(sandbox.root)/var/lib/dpkg/\($0)" }
-    try await Command.run(["mkdir"] + folders)
+    let directories = ["info", "updates"].map { "\(sandbox.root)/var/lib/dpkg/\($0)" }
+    try await Command.run(["mkdir"] + directories)
     try sandbox.write("#!/bin/sh\necho \"$*\" >>/stub/apt\n", to: "/stub/apt-get", mode: 0o755)
     return sandbox
   }

@@ -86,7 +86,7 @@ struct PlanningTests {
 
   @Test("a file of ours that must go is a removal, before all else, and is listed nowhere")
   func ended() throws {
-    let ended = Absence(path: "/var/boot", ours: "runs at boot", reason: "because")
+    let ended = AbsentFile(path: "/var/boot", ours: "runs at boot", reason: "because")
     let desired: [Resource] = [Samples.files[0], .absence(ended)]
     let manifest = [ManifestEntry(id: ResourceID(kind: "file", name: "/etc/old"))]
     let found = [ended.id: Observation(exists: true)]

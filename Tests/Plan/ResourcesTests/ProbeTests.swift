@@ -10,7 +10,7 @@ import Values
   @Test("the probe works in every shell", arguments: Userland.allCases)
   func real(_ userland: Userland) async throws {
     let asked = Probe.clock()
-    let result = try await Command.run(userland.shell, input: Probe.program())
+    let result = try await Command.run(userland.shell, input: Probe.script())
     #expect(result.exitCode == 0 && result.error.isEmpty, "\(result.error)")
     let facts = try Probe.parse(result.output, asked: asked).facts
     let name = try await Command.run("uname", "-n").output
@@ -30,7 +30,7 @@ import Values
   func manifest(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     try await sandbox.converge([Samples.files[2]])
-    let probe = try Probe.parse(try await sandbox.run(Probe.program()).output)
+    let probe = try Probe.parse(try await sandbox.run(Probe.script()).output)
     #expect(probe.facts.manifestCluster == "demo")
     #expect(probe.manifest == sandbox.text(of: Probe.manifestPath))
   }
@@ -40,9 +40,9 @@ import Values
     let sandbox = try await Sandbox(userland)
     try await sandbox.converge([Samples.files[2]])
     let locked = "iptables() { [ \"$1\" = -w ] || return 4; echo '-P INPUT DROP'; }\n"
-    let waited = try await sandbox.run(locked + Probe.program()).output
+    let waited = try await sandbox.run(locked + Probe.script()).output
     #expect(try Probe.parse(waited).facts.filtersInput)
-    let unread = try await sandbox.run("cat() { return 1; }\n" + Probe.program()).output
+    let unread = try await sandbox.run("cat() { return 1; }\n" + Probe.script()).output
     #expect(throws: Failure.self) { try Probe.parse(unread) }
   }
 
@@ -58,7 +58,7 @@ import Values
     let etcd = "ExecStart=/opt/etcd --name one --data-dir /opt/data\n"
     try sandbox.write(etcd, to: "/etc/systemd/system/etcd.service")
     func facts() async throws -> HostFacts {
-      try Probe.parse(try await sandbox.run(Probe.program()).output).facts
+      try Probe.parse(try await sandbox.run(Probe.script()).output).facts
     }
     #expect(try await facts().foreign == [], "services that do not run may be old")
     for name in ["kubelet", "etcd"] {
@@ -100,13 +100,13 @@ import Values
       try sandbox.write(file, to: "/opt/a.yaml")
       try sandbox.write("ExecStart=/opt/\(unit) --config=/opt/a.yaml \(flags)\n", to: path)
       try sandbox.write("", to: "/stub/active/\(unit).service")
-      let found = try Probe.parse(try await sandbox.run(Probe.program()).output).facts
+      let found = try Probe.parse(try await sandbox.run(Probe.script()).output).facts
       #expect(found.foreign == [path] && found.clusterCA == Digest(of: authority), "\(file)")
       #expect(found.kubeletDriver == driver, "\(file)")
       try sandbox.write("# Written by kubewright.\n", to: path)
     }
     try sandbox.write("cgroupfs\n", to: "/etc/kubernetes/cgroup-driver")
-    let ours = try Probe.parse(try await sandbox.run(Probe.program()).output).facts
+    let ours = try Probe.parse(try await sandbox.run(Probe.script()).output).facts
     #expect(ours.foreign.isEmpty && ours.kubeletDriver == "cgroupfs")
   }
 
@@ -123,7 +123,7 @@ import Values
     ]
     for (text, isValid) in files {
       try sandbox.write(text, to: "/var/lib/amazon/ssm/registration")
-      let result = try await sandbox.run(Probe.program())
+      let result = try await sandbox.run(Probe.script())
       #expect(result.error.isEmpty && !result.output.contains("secret"), "\(result.error)")
       let found = try Probe.parse(result.output).facts.managedInstance
       #expect(found == (isValid ? ManagedInstance(id: id, region: "us-west-2") : nil), "\(text)")
@@ -142,7 +142,7 @@ import Values
       /usr/sbin/ip addr add 198.51.100.2/24 dev small
 
       """
-    let result = try await Sandbox(userland).run(links + Probe.program())
+    let result = try await Sandbox(userland).run(links + Probe.script())
     #expect(result.error.isEmpty, "\(result.error)")
     let facts = try Probe.parse(result.output).facts
     #expect(facts.smallMTUs == ["198.51.100.1": 1450, "198.51.100.2": 1450])
@@ -163,7 +163,7 @@ import Values
       /usr/sbin/ip route add 192.0.2.254 dev cloud
 
       """
-    let result = try await Sandbox(userland).run(links + Probe.program())
+    let result = try await Sandbox(userland).run(links + Probe.script())
     #expect(result.error.isEmpty, "\(result.error)")
     let facts = try Probe.parse(result.output).facts
     #expect(facts.hiddenAddresses?.map(\.description) == ["192.0.2.1"])
@@ -171,7 +171,7 @@ import Values
 
   @Test("shellcheck accepts the script")
   func shellcheck() async throws {
-    #expect(try await ShellText.complaints(about: Probe.program()) == [])
+    #expect(try await ShellText.complaints(about: Probe.script()) == [])
   }
 
   private static let answer = """
@@ -222,7 +222,7 @@ import Values
     #expect(facts.clockSkewSeconds == 60 && facts.osID == "eos")
     #expect(facts.addresses.map(\.description) == ["1.1.1.1"] && facts.cgroup == .hybrid)
     #expect(facts.smallMTUs == ["1.1.1.1": 1450])
-    #expect(facts.listening.map(\.port) == [22, 8080] && facts.listening[0].program == "sshd")
+    #expect(facts.listening.map(\.port) == [22, 8080] && facts.listening[0].binary == "sshd")
     #expect(facts.foreign == ["/etc/k0s"] && facts.swaps == ["/dev/sda2"])
     #expect(facts.timeService == "ntpd.service" && facts.filtersInput)
     #expect(facts.idleTimeService == "ntpd.service")

@@ -15,8 +15,8 @@ import Testing
   private func sandboxWithIptables() async throws -> Sandbox {
     let sandbox = try await Sandbox()
     for tool in ["iptables", "ip6tables"] {
-      let program = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
-      try await Command.run("ln", "-s", String(program.dropLast()), sandbox.root + "/stub/" + tool)
+      let script = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
+      try await Command.run("ln", "-s", String(script.dropLast()), sandbox.root + "/stub/" + tool)
     }
     return sandbox
   }
@@ -29,7 +29,7 @@ import Testing
     [false, true]
   )
   func `rules of another mode end right before kube-proxy starts`(
-    _ change: (mode: String, former: String, ends: Bool),
+    _ change: (mode: String, previous: String, ends: Bool),
     _ fails: Bool
   ) async throws {
     let sandbox = try await sandboxWithIptables()
@@ -42,8 +42,8 @@ import Testing
     try sandbox.write("[Service]\n", to: "/etc/systemd/system/kube-proxy.service")
     let unit = Unit(name: "kube-proxy.service", proxyMode: change.mode, reason: "services")
     let changes = try await sandbox.changes(for: [.unit(unit)])
-    try sandbox.write(try sandbox.program(for: [.unit(unit)], changes), to: "/apply.sh")
-    let result = try await sandbox.run("\(Self.rules[change.former] ?? ":")\nsh /apply.sh\n")
+    try sandbox.write(try sandbox.script(for: [.unit(unit)], changes), to: "/apply.sh")
+    let result = try await sandbox.run("\(Self.rules[change.previous] ?? ":")\nsh /apply.sh\n")
     let calls = sandbox.unitCalls().filter {
       ["start", "stop", "kube-proxy"].contains($0.prefix { $0 != " " })
     }

@@ -24,7 +24,7 @@ import Testing
       _ = try await sandbox.run("sleep 2")
     }
     let wait = commands.isEmpty ? "" : "sleep 1; mkdir -p /boot; \(commands)\n"
-    let result = try await sandbox.run(wait + Probe.program())
+    let result = try await sandbox.run(wait + Probe.script())
     #expect(result.error.isEmpty, "\(result.error)")
     return try Probe.parse(result.output).facts
   }

@@ -34,9 +34,9 @@ import Values
     )
     let receive = relay.receive([Self.binary])
       .replacing(" SERVER CLIENT ", with: " $SERVER $CLIENT ")
-      .replacing(HostScript.stateFolder, with: "/var/other")
+      .replacing(HostScript.stateDirectory, with: "/var/other")
     try sandbox.write(content, to: Self.cached, mode: 0o600)
-    try sandbox.write("secret", to: "\(HostScript.stateFolder)/cache/other", mode: 0o600)
+    try sandbox.write("secret", to: "\(HostScript.stateDirectory)/cache/other", mode: 0o600)
     let pam = ["auth", "account", "session"].map { "\($0) required pam_permit.so\n" }
     try sandbox.write(pam.joined(), to: "/etc/pam.d/sshd")
     return try await sandbox.run(

@@ -57,9 +57,9 @@ import Testing
     let sandbox = try await Sandbox()
     let changes = try await sandbox.changes(for: Self.desired())
     #expect(changes.last?.action == .start)
-    let program = try sandbox.program(for: Self.desired(), changes)
+    let script = try sandbox.script(for: Self.desired(), changes)
     try sandbox.write("", to: "/stub/active/a.service")
-    let result = try await sandbox.run(program)
+    let result = try await sandbox.run(script)
     #expect(result.exitCode == 0, "\(Unexpected(result))")
     #expect(sandbox.unitCalls().last { $0.hasSuffix("a.service") } == "restart a.service")
     #expect(try await sandbox.changes(for: Self.desired()) == [])
@@ -84,8 +84,8 @@ import Testing
     try await sandbox.converge(Self.certificate("1\n", isFollowed: false))
     #expect(try await sandbox.changes(for: Self.certificate("1\n")) == [])
     // It may still use the old one, because the stamp does not tell.
-    let former = try await sandbox.changes(for: Self.certificate("2\n"))
-    #expect(former.map(\.action) == [.update, .restart])
+    let previous = try await sandbox.changes(for: Self.certificate("2\n"))
+    #expect(previous.map(\.action) == [.update, .restart])
     try await sandbox.converge(Self.certificate("2\n"))
     let renewed = try await sandbox.changes(for: Self.certificate("3\n"))
     #expect(renewed.map(\.id.name) == ["/etc/crt"])
@@ -104,11 +104,11 @@ import Testing
       #expect(try await sandbox.changes(for: desired(text)) == [])
     }
     _ = try await sandbox.run("rm /etc/pki/a.key && mkdir /etc/pki/a.key")
-    let program = try await sandbox.program(
+    let script = try await sandbox.script(
       for: desired("3\n"),
       sandbox.changes(for: desired("3\n"))
     )
-    #expect(try await sandbox.run(program).exitCode == 1)
+    #expect(try await sandbox.run(script).exitCode == 1)
     #expect(sandbox.text(of: "/etc/pki/a.crt") == "2\n", "programs would read half a pair")
     _ = try await sandbox.run("rmdir /etc/pki/a.key")
     try await sandbox.converge(desired("3\n"))
@@ -157,15 +157,15 @@ import Testing
 
   /// A kubeconfig that names its certificate, where previous ones contain it.
   private static func kubeconfig(_ certificate: String, isNew: Bool = true) -> [Resource] {
-    let former = File(path: "/etc/conf", text: "contains \(certificate)", reason: "")
+    let previous = File(path: "/etc/conf", text: "contains \(certificate)", reason: "")
     guard isNew else {
       return [
-        .file(former), .unit(Unit(name: "a.service", dependsOn: [former.id], reason: "")),
+        .file(previous), .unit(Unit(name: "a.service", dependsOn: [previous.id], reason: "")),
       ]
     }
     let named = File(path: "/etc/crt", text: certificate, reason: "")
     var file = File(path: "/etc/conf", text: "names /etc/crt", reason: "")
-    file.former = [former.content]
+    file.previous = [previous.content]
     return [
       .file(named), .file(file),
       .unit(Unit(name: "a.service", dependsOn: [file.id], follows: [named.id], reason: "")),
@@ -173,7 +173,7 @@ import Testing
   }
 
   @Test("a new format of a file waits until its contents change anyway")
-  func formerContents() async throws {
+  func previousContents() async throws {
     let sandbox = try await Sandbox()
     try await sandbox.converge(Self.kubeconfig("1\n", isNew: false))
     var wanted = try await sandbox.keeping(Self.kubeconfig("1\n"))

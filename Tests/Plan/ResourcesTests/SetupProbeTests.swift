@@ -15,12 +15,12 @@ import Values
   ) async throws -> HostFacts {
     let sandbox = try await Sandbox(userland)
     for (path, text) in files { try sandbox.write(text, to: path, mode: 0o755) }
-    let result = try await sandbox.run(commands + "\n" + Probe.program())
+    let result = try await sandbox.run(commands + "\n" + Probe.script())
     #expect(result.error.isEmpty && !result.output.contains("c2VjcmV0"), "\(result.error)")
     return try Probe.parse(result.output).facts
   }
 
-  @Test(arguments: Userland.allCases) func emptyFoldersAreNoCluster(_ userland: Userland)
+  @Test(arguments: Userland.allCases) func emptyDirectoriesAreNoCluster(_ userland: Userland)
     async throws
   {
     let facts = try await Self.probe(

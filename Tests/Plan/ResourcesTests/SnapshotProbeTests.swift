@@ -11,7 +11,7 @@ import Testing
   {
     let sandbox = try await Sandbox(userland)
     func probe() async throws -> HostSnapshot? {
-      let result = try await sandbox.run(Probe.program())
+      let result = try await sandbox.run(Probe.script())
       #expect(result.error.isEmpty, "\(result.error)")
       return try Probe.parse(result.output).facts.newestSnapshot
     }

@@ -14,7 +14,7 @@ import Testing
   func `the manifest is kept aside, also after an interruption`(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     let desired: [Resource] = [
-      .staticPod(StaticPod(program: "kube-scheduler", reason: "becomes a service"))
+      .staticPod(StaticPod(binary: "kube-scheduler", reason: "becomes a service"))
     ]
     try sandbox.write("kind: Pod\n", to: Self.manifest)
     try await sandbox.converge(desired)

@@ -28,7 +28,7 @@ import Values
     let octal = bytes.map { byte in
       "\\0" + String(Int(byte), radix: 8)
     }.joined()
-    let program = """
+    let script = """
       mounted_at() { mount_type=xfs; }
       \(Probe.storageFunctions)
       printf '%b' '\(octal)' >/superblock
@@ -37,13 +37,13 @@ import Values
       if lacks_file_types /superblock /; then echo lacks; else echo unknown; fi
 
       """
-    let result = try await sandbox.run(program)
+    let result = try await sandbox.run(script)
     #expect(result.output == (superblock.hasTypes ? "has" : "lacks") + "\nunknown\n")
     #expect(result.error.isEmpty, "\(result.error)")
   }
 
   @Test("only known directories are reported")
-  func foldersWithoutTypes() throws {
+  func directoriesWithoutTypes() throws {
     let answer = """
       kubewright-probe 1
       elf 7f454c4602010100000000000000000003003e00

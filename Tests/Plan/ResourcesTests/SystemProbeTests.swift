@@ -11,7 +11,7 @@ import Values
   private static func probe(_ sandbox: Sandbox, after commands: String = "") async throws
     -> SystemSettings
   {
-    let result = try await sandbox.run(commands + "\n" + Probe.program())
+    let result = try await sandbox.run(commands + "\n" + Probe.script())
     #expect(result.error.isEmpty && !result.output.contains("hunter2"), "\(result.error)")
     return try #require(Probe.parse(result.output).facts.system)
   }
@@ -105,10 +105,10 @@ import Values
     let sandbox = try await Sandbox(userland)
     try sandbox.write("\(key) = 0\n", to: "/etc/sysctl.d/99-zz-kubewright-\(key).conf")
     let ubuntu = "mount -t tmpfs files /usr/lib/sysctl.d && echo '\(key) = 1' >\(file)\n"
-    let facts = try Probe.parse(await sandbox.run(ubuntu + Probe.program()).output).facts
+    let facts = try Probe.parse(await sandbox.run(ubuntu + Probe.script()).output).facts
     #expect(facts.setup?.settings == [HostSetup.Setting(key: key, value: "1", file: file)])
     try sandbox.write("\(key) = 1\n", to: "/etc/sysctl.d/60-hardening.conf")
-    let hardened = try Probe.parse(await sandbox.run(ubuntu + Probe.program()).output).facts
+    let hardened = try Probe.parse(await sandbox.run(ubuntu + Probe.script()).output).facts
     #expect(hardened.setup?.settings == [])
   }
 }

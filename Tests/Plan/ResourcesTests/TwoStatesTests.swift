@@ -7,11 +7,11 @@ import Values
 @Suite("The difference of two desired states") struct TwoStatesTests {
   /// Plans of later upgrades compare two desired states, because the hosts do not have the first yet.
   @Test func twoDesiredStatesAreCompared() {
-    func state(_ text: String, _ program: String) -> [Resource] {
+    func state(_ text: String, _ script: String) -> [Resource] {
       let file = File(path: "/etc/a", text: text, reason: "test")
       let binary = Binary(
         path: "/bin/b",
-        digest: Digest(of: program),
+        digest: Digest(of: script),
         size: 1,
         source: "",
         reason: ""

@@ -98,8 +98,8 @@ import Testing
     let sandbox = try await Sandbox(userland)
     // Debian's names lead through /etc/alternatives, which the sandbox lacks.
     for tool in ["iptables", "ip6tables"].flatMap({ [$0, "\($0)-save", "\($0)-restore"] }) {
-      let program = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
-      try await Command.run("ln", "-s", String(program.dropLast()), sandbox.root + "/stub/" + tool)
+      let binary = try await Command.run("readlink", "-f", try Command.path(of: tool)).output
+      try await Command.run("ln", "-s", String(binary.dropLast()), sandbox.root + "/stub/" + tool)
     }
     try sandbox.write(Self.nft, to: "/stub/nft", mode: 0o755)
     try sandbox.write(Self.reset, to: "/reset.sh")

@@ -25,7 +25,7 @@ import Values
   /// Returns the directory that `up` continues with on a host that has data in `place`.
   ///
   /// A `service` that somebody else set up there names its directory.
-  private static func folder(
+  private static func directory(
     _ record: EtcdRecord,
     place: String?,
     service: Bool = false
@@ -79,7 +79,7 @@ import Values
     ] as [(EtcdRecord, String?, Bool)]
   )
   func found(_ record: EtcdRecord, place: String?, isFound: Bool) async throws {
-    #expect(try await Self.folder(record, place: place) == (isFound ? place : nil))
+    #expect(try await Self.directory(record, place: place) == (isFound ? place : nil))
   }
 
   /// A reset brings the previous service back, but does not start it.
@@ -98,8 +98,8 @@ import Values
     ]
   )
   func service(_ record: EtcdRecord, isFound: Bool) async throws {
-    let folder = try await Self.folder(record, place: nil, service: true)
-    #expect(folder == (isFound ? "/data" : nil))
+    let directory = try await Self.directory(record, place: nil, service: true)
+    #expect(directory == (isFound ? "/data" : nil))
   }
 
   @Test("a reset of one host does not make the data of the others forgotten")

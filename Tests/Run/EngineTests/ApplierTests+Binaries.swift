@@ -13,8 +13,8 @@ extension ApplierTests {
   @Test func onlyMissingBinariesAreUploaded() async throws {
     try await with { state in
       let record = Recording()
-      let has = ScriptedTransport(host: "a", record: record) { program in
-        program.contains("kubewright-step")
+      let has = ScriptedTransport(host: "a", record: record) { binary in
+        binary.contains("kubewright-step")
           ? Self.success([Self.binary])
           : ScriptResult(
             exitCode: 0,
@@ -22,8 +22,8 @@ extension ApplierTests {
             standardError: ""
           )
       }
-      let lacks = ScriptedTransport(host: "b", record: record) { program in
-        program.contains("kubewright-step") ? Self.success([Self.binary]) : .succeeded
+      let lacks = ScriptedTransport(host: "b", record: record) { binary in
+        binary.contains("kubewright-step") ? Self.success([Self.binary]) : .succeeded
       }
       try await applier([has, lacks], resources: [Self.binary], state: state).apply()
       let uploads = await record.entries.filter { $0.contains("upload") }
@@ -61,7 +61,7 @@ extension ApplierTests {
 
   /// With any other stamp, the next run would restart the service.
   @Test(arguments: [true, false])
-  func scriptsAndStampsHaveTheDigestThatTheirHostReported(overlaps: Bool) async throws {
+  func scriptsAndConfigHashesHaveTheDigestThatTheirHostReported(overlaps: Bool) async throws {
     let member = ArchiveMember(
       archive: Digest(of: "archive"),
       path: "x",
@@ -103,9 +103,9 @@ extension ApplierTests {
       let script: String = await record.entries.joined()
       let own = Binary(path: "/x", digest: Digest(of: name), size: 99, source: "", reason: "")
       let taking = Shell.command(["take_cached", HostScript.cachePath(own.digest), "99"])
-      let stamp = unit.stamp([own.id: own.fingerprint])
+      let configHash = unit.configHash([own.id: own.fingerprint])
       #expect(script.contains(taking))
-      #expect(script.contains(stamp))
+      #expect(script.contains(configHash))
     }
   }
 
@@ -113,8 +113,8 @@ extension ApplierTests {
     async throws
   {
     try await with { state in
-      var host = ScriptedTransport(host: "a") { program in
-        guard program.hasSuffix(CacheTransfer.listPieces) else {
+      var host = ScriptedTransport(host: "a") { binary in
+        guard binary.hasSuffix(CacheTransfer.listPieces) else {
           return Self.success([Self.binary])
         }
         let name = Digest(of: "x").hex + (has ? "" : ".part")

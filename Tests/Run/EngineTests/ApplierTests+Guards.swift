@@ -62,7 +62,7 @@ extension ApplierTests {
     let host = ScriptedTransport(host: "a") { script in
       // Only the check runs, because the rest would change this machine.
       let check = script[..<(try #require(script.firstRange(of: HostGuard.opening))).lowerBound]
-      let text = String(check).replacing(HostScript.stateFolder, with: scratch.path)
+      let text = String(check).replacing(HostScript.stateDirectory, with: scratch.path)
       let result = try await Command.run("sh", "-c", text)
       return ScriptResult(
         exitCode: result.exitCode,

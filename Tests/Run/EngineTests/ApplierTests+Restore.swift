@@ -16,7 +16,11 @@ extension ApplierTests {
         for (host, baseline) in baselines { record.set(baseline: baseline, of: host) }
       }
       let restore = try LastRestoreTests.restore(0, phase)
-      let record = ObservedState.Record(folder: state.path, baselines: baselines, restore: restore)
+      let record = ObservedState.Record(
+        directory: state.path,
+        baselines: baselines,
+        restore: restore
+      )
       try await applier([], resources: [], state: state, record: record).applier
         .run([Step(action: .endRestore)])
       #expect(try state.read().baselines?.keys.sorted().joined() == kept)

@@ -100,7 +100,7 @@ extension ApplierTests {
       ("40", "403", true),
     ]
   )
-  func formerReport(_ report: String, _ lease: String, _ passes: Bool) async throws {
+  func previousReport(_ report: String, _ lease: String, _ passes: Bool) async throws {
     try await with { state in
       let ready: JSONValue = [
         "type": "Ready", "status": "True",
@@ -152,13 +152,14 @@ extension ApplierTests {
       }
 
       let before = run(with: ["conditions": [["type": "Ready", "status": wasReady ? "True" : ""]]])
-      var noted = NotedHealth()
-      try await noted.add(["a"], before.health.gate)
+      var noted = HealthBaselines()
+      try await noted.add(["a"], before.health.healthCheck)
       let after = run(with: status).health
       do {
-        try await WorkloadHealth(observedState: after.observedState, gate: after.gate).awaitReturn(
-          of: noted.pods["a"] ?? []
-        )
+        try await WorkloadHealth(observedState: after.observedState, healthCheck: after.healthCheck)
+          .awaitReturn(
+            of: noted.pods["a"] ?? []
+          )
         #expect(!stops)
       } catch let failure as Failure {
         #expect(stops && failure.why == "not ready: shop/web on a")

@@ -50,7 +50,7 @@ import Values
     next: [String: [Binary]] = [:],
     stages: [Stage] = [.prepare],
     state: StateDirectory,
-    record: ObservedState.Record = ObservedState.Record(folder: ""),
+    record: ObservedState.Record = ObservedState.Record(directory: ""),
     port: Int = 6443,
     pki: PKIBundle = PKIBundle(),
     timeout: Duration = .seconds(180),
@@ -113,7 +113,11 @@ import Values
     )
     return Run(
       applier: applier,
-      health: StageHealth(observedState: observedState, fleet: fleet, gate: applier.gate),
+      health: StageHealth(
+        observedState: observedState,
+        fleet: fleet,
+        healthCheck: applier.healthCheck
+      ),
       steps: steps
     )
   }

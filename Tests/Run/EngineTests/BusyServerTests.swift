@@ -50,14 +50,14 @@ struct BusyServerTests {
   }
 
   @Test(arguments: [200, 429, 503, nil] as [Int?], ["kube-apiserver", "haproxy"])
-  func aFormerServerThatFailsMayServeNodes(status: Int?, program: String) async throws {
+  func aPreviousServerThatFailsMayServeNodes(status: Int?, binary: String) async throws {
     let clients = ClusterClients.simulated { _, _, _ in
       guard let status else { throw Failure(.unreachable, "no answer") }
       return SecureClient.Reply(status: status, body: Array(#"{"items": []}"#.utf8))
     }
     var cluster: ClusterSpec = clients.cluster
     cluster.hosts[0].roles = [.worker]
-    let port = ListeningPort(port: 6443, program: program)
+    let port = ListeningPort(port: 6443, binary: binary)
     let reader = ClusterReader(
       cluster: cluster,
       facts: ["a": HostFacts(hostname: "a", listening: [port], manifestCluster: "test")],
@@ -65,7 +65,7 @@ struct BusyServerTests {
       clients: clients
     )
     let running = try await Time.$source.withValue(JumpingTime()) { try await reader.read() }
-    let expected: [String]? = status == 200 || program == "haproxy" ? [] : nil
-    #expect(running?.readyAtFormerServer == expected)
+    let expected: [String]? = status == 200 || binary == "haproxy" ? [] : nil
+    #expect(running?.readyAtPreviousServer == expected)
   }
 }

@@ -30,7 +30,7 @@ final class ChartCluster: Sendable {
   init(_ api: KubernetesAPI, cni: CNIType = .bridge) throws {
     (self.api, self.cni) = (api, cni)
     scratch = try Scratch()
-    let helm = "\(RealAPIServer.folder ?? "")/helm"
+    let helm = "\(RealAPIServer.directory ?? "")/helm"
     let script = "#!/bin/sh\necho >>'\(scratch.path)/starts'\nexec '\(helm)' \"$@\"\n"
     try scratch.write(script, to: "helm", mode: 0o700)
   }
@@ -61,7 +61,7 @@ final class ChartCluster: Sendable {
     )
     cluster.charts = charts
     cluster.network.cni = cni
-    cluster.artifacts.sources = [.folder(scratch.path)]
+    cluster.artifacts.sources = [.directory(scratch.path)]
     let store = ArtifactStore(cache: "\(scratch.path)/cache")
     let releases = try await ChartRenderer(
       try await cluster.loadCharts(from: store) { _ in },

@@ -54,11 +54,11 @@ struct ClientEvidenceTests {
   }
 
   @Test func watchesAddUpOverServersAndReleases() throws {
-    let former = line("endpoints", "2")
-    let before = try #require(OpenWatches(metrics: [[former], [former, line("pods", "0")]]))
+    let previous = line("endpoints", "2")
+    let before = try #require(OpenWatches(metrics: [[previous], [previous, line("pods", "0")]]))
     let after = [[line("endpointslices", "3"), line("secrets", "9")], [line("endpoints", "1")]]
     #expect(OpenWatches(metrics: after) == before)
-    #expect(OpenWatches(metrics: [[former], []]) == nil)
+    #expect(OpenWatches(metrics: [[previous], []]) == nil)
   }
 
   @Test func watchesAreCountedBeforeServersChange() {
@@ -73,7 +73,7 @@ struct ClientEvidenceTests {
   }
 
   @Test func evidenceHoldsUntilTheNextStart() async {
-    let followed = FollowedServers()
+    let followed = ReconnectedServers()
     let first = ["cp": ServiceStart(earliest: "1", latest: "1", age: .seconds(9))]
     let second = ["cp": ServiceStart(earliest: "2", latest: "2", age: .seconds(3))]
     await followed.record(first)

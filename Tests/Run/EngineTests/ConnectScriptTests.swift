@@ -30,12 +30,12 @@ import Testing
       (["bash", "timeout", "ip"], "open unrouted silent"),
     ] as [([String], String)]
   )
-  func hostsConnectWithWhatTheyHave(_ programs: [String], _ results: String) async throws {
+  func hostsConnectWithWhatTheyHave(_ binaries: [String], _ results: String) async throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
-    for program in programs + ["tr"] {
-      let path = try Command.path(of: program == "ip" ? "false" : program)
-      try await Command.run("ln", "-s", path, "\(scratch.path)/\(program)")
+    for binary in binaries + ["tr"] {
+      let path = try Command.path(of: binary == "ip" ? "false" : binary)
+      try await Command.run("ln", "-s", path, "\(scratch.path)/\(binary)")
     }
     let script = Connection.script(["127.0.0.1:FIRST", "127.0.0.1:SECOND", "127.0.0.1:THIRD"])
     let result = try await Command.run(

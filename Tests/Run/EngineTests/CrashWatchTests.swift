@@ -25,8 +25,8 @@ import Values
   /// Checks once for each answer of the host.
   private func checks(_ answers: [String]) async throws -> [String?] {
     let record = Recording()
-    let host = ScriptedTransport(host: "node-1", record: record) { program in
-      #expect(program.contains("crio.service kubelet.service"))
+    let host = ScriptedTransport(host: "node-1", record: record) { binary in
+      #expect(binary.contains("crio.service kubelet.service"))
       let output = answers[await record.entries.count - 1]
       return ScriptResult(
         exitCode: 0,

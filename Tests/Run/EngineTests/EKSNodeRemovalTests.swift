@@ -50,7 +50,7 @@ import Values
     """
 
   @Test func onlyTheNodeOfTheInstanceIsDeleted() async throws {
-    try await TLSServer.with(program: Self.api) { server in
+    try await TLSServer.with(script: Self.api) { server in
       try await SecureClient.with(
         base: "https://127.0.0.1:\(server.port)",
         authority: try server.read("ca.crt"),

@@ -69,7 +69,7 @@ import Values
   @Test(arguments: [200, 403])
   func theServerThatListsNodesIsAskedEarly(_ status: Int) async throws {
     let clients = reader(readiness: 200, nodes: status, Recording()).clients
-    let port = ListeningPort(port: 6443, program: "kube-apiserver")
+    let port = ListeningPort(port: 6443, binary: "kube-apiserver")
     let running = try await ClusterReader(
       cluster: clients.cluster,
       facts: ["a": HostFacts(hostname: "a", listening: [port], manifestCluster: "test")],
@@ -96,7 +96,7 @@ import Values
   /// A run may close the port with a firewall rule.
   @Test(.needsPackages) func aPortCountsAsOpenOnlyDuringTheReading() async throws {
     var port = 0
-    var answers: [DirectPorts.Answer] = []
+    var answers: [DirectPorts.Response] = []
     try await DirectPorts.trying([], apiPort: 6443) {
       try await TLSServer.with { server in
         port = server.port

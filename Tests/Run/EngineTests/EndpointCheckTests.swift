@@ -97,7 +97,7 @@ import Values
       let clients = try clients(check, server)
       func warning(_ port: Int) async throws -> Failure? {
         var facts = HostFacts(hostname: "n0")
-        facts.listening = [ListeningPort(port: port, program: "kube-apiserver")]
+        facts.listening = [ListeningPort(port: port, binary: "kube-apiserver")]
         return try await check.warning(clients, facts: ["n0": facts])
       }
       #expect(try await warning(server.port) == nil)
@@ -107,9 +107,9 @@ import Values
       var cluster = check.cluster
       cluster.controlPlane.apiPort = 6443
       var facts = HostFacts(hostname: "n0")
-      facts.listening = [ListeningPort(port: 6443, program: "kube-apiserver")]
-      let mended = EndpointCheck(cluster: cluster, fleet: check.fleet)
-      #expect(try await mended.warning(clients, facts: ["n0": facts]) == nil)
+      facts.listening = [ListeningPort(port: 6443, binary: "kube-apiserver")]
+      let repaired = EndpointCheck(cluster: cluster, fleet: check.fleet)
+      #expect(try await repaired.warning(clients, facts: ["n0": facts]) == nil)
     }
   }
 
@@ -125,8 +125,10 @@ import Values
       let inUse = "server https://api.example.com:\(server.port)\n"
       let used = Case(port: server.port, answer: inUse).check()
       #expect(try await used.warning(strangers, facts: [:]) == refusal)
-      let gate = HealthCheck(clients: strangers, timeout: .zero, events: { _ in })
-      let late = await #expect(throws: Failure.self) { try await used.wait(gate, facts: [:]) }
+      let healthCheck = HealthCheck(clients: strangers, timeout: .zero, events: { _ in })
+      let late = await #expect(throws: Failure.self) {
+        try await used.wait(healthCheck, facts: [:])
+      }
       #expect(late?.kind == .deadline && late?.what == (refusal as Failure?)?.what)
       // Nodes with their own API servers do not use the endpoint.
       let alone = Case(port: server.port, roles: Set(Role.allCases)).check()

@@ -71,8 +71,8 @@ private struct FastTime: TimeSource {
   }
 
   @Test func anUnexpectedErrorIsReported() async throws {
-    struct Odd: Error {}
-    let outcomes = try await fleet(["a"]).each { _ in throw Odd() } as Fleet.Outcomes<Void>
+    struct UnknownError: Error {}
+    let outcomes = try await fleet(["a"]).each { _ in throw UnknownError() } as Fleet.Outcomes<Void>
     guard case .failure(let failure) = outcomes["a"] else {
       Issue.record("no failure")
       return

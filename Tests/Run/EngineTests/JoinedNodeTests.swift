@@ -111,16 +111,16 @@ import Values
   }
 
   @Test("only a new kubelet must not be newer than the cluster", arguments: ["kubelet", "runc"])
-  func releases(program: String) {
+  func releases(binary: String) {
     var workers = EKSWorkers()
     workers.membership.version = KubernetesVersion(1, 33, 1)
-    let id = ResourceID(kind: "binary", name: "/usr/local/bin/\(program)")
+    let id = ResourceID(kind: "binary", name: "/usr/local/bin/\(binary)")
     let change = Change(id: id, action: .create, summary: "", reason: "")
     let host = HostState(host: "w", desired: [], observed: [:], changes: [change])
     for (minor, count) in [(32, 1), (33, 0), (34, 0)] {
       workers.membership.clusterMinor = Minor(1, minor)
       let faults = EKSChecks.faults(of: host, in: workers.membership, isNode: false)
-      #expect(faults.count == (program == "kubelet" ? count : 0))
+      #expect(faults.count == (binary == "kubelet" ? count : 0))
     }
   }
 
@@ -140,7 +140,7 @@ import Values
     observedState = observedState.with(hosts: [host]).with(
       ObservedState.EKSCluster(membership: workers.membership)
     )
-    let faults = EstablishedChecks.hostFaults(observedState)
+    let faults = ImmutableSettingChecks.hostFaults(observedState)
     #expect(faults.count == (hasRun ? 1 : 0))
   }
 }

@@ -43,10 +43,10 @@ struct MemberDeliveryTests {
   }
 
   /// Returns a store that has unpacked the member.
-  private static func filled(_ folder: Scratch) throws -> (ArtifactStore, StoredArtifact) {
-    let store = ArtifactStore(cache: folder.path)
+  private static func filled(_ directory: Scratch) throws -> (ArtifactStore, StoredArtifact) {
+    let store = ArtifactStore(cache: directory.path)
     let bytes: [UInt8] = Hex.decode(header.utf8) ?? []
-    let file = try folder.write(bytes, to: "download")
+    let file = try directory.write(bytes, to: "download")
     let request = ArtifactRequest(
       version: KubernetesVersion(1, 34, 1),
       architecture: .amd64,
@@ -66,9 +66,9 @@ struct MemberDeliveryTests {
   /// `start` is what `b` says about the first bytes; an empty one makes its report invalid.
   @Test(arguments: [(MemberDeliveryTests.header, false), ("", true), ("23212f62696e2f7368", true)])
   func aDownloadCountsOnlyForItsHost(start: String, isUploaded: Bool) async throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    let (store, own) = try Self.filled(folder)
+    let directory = try Scratch()
+    defer { directory.remove() }
+    let (store, own) = try Self.filled(directory)
     let record = Recording()
     let members = ["a", "b"].map { name -> Fleet.Member in
       let output = Self.report(of: name, start: name == "a" ? Self.header : start)
@@ -113,10 +113,10 @@ struct MemberDeliveryTests {
   func aRestoreFetchesWhatAHostLacks(installed: Installed, isMember: Bool, fetches: Bool)
     async throws
   {
-    let folder = try Scratch()
-    defer { folder.remove() }
+    let directory = try Scratch()
+    defer { directory.remove() }
     let digest = Digest(of: "a")
-    var binary = Self.binary(source: "\(folder.path)/etcd")
+    var binary = Self.binary(source: "\(directory.path)/etcd")
     if !isMember { (binary.member, binary.digest) = (nil, digest) }
     let note = StoredArtifact(
       name: .etcd,
@@ -152,12 +152,12 @@ struct MemberDeliveryTests {
       hosts: [host]
     )
     let wanted = [StagedResource(.etcd, .binary(binary))]
-    let state = StateDirectory(besideSpec: "\(folder.path)/cluster.yaml", cluster: "demo")
+    let state = StateDirectory(besideSpec: "\(directory.path)/cluster.yaml", cluster: "demo")
     let stateReader = StateReader(
       cluster: cluster,
       state: state,
       fleet: Fleet(members: [Fleet.Member(spec: host, transport: transport)]),
-      artifacts: ArtifactStore(cache: folder.path),
+      artifacts: ArtifactStore(cache: directory.path),
       events: { _ in },
       artifactEvents: { _ in },
       inputs: ReaderInputs(
@@ -178,9 +178,9 @@ struct MemberDeliveryTests {
   }
 
   @Test(arguments: [false, true]) func aRecordCountsOnlyForItsHost(hasFile: Bool) async throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    let (store, own) = try Self.filled(folder)
+    let directory = try Scratch()
+    defer { directory.remove() }
+    let (store, own) = try Self.filled(directory)
     let binary = Self.binary(source: own.path)
     let digest = Digest(of: "a")
     let file: [String: String] = [

@@ -25,11 +25,11 @@ import Values
         )
       }
     ])
-    let gate = HealthCheck(clients: workers.clients, grace: .zero, events: { _ in })
+    let healthCheck = HealthCheck(clients: workers.clients, grace: .zero, events: { _ in })
     let health = StageHealth(
       observedState: ObservedState(workers.cluster),
       fleet: workers.fleet,
-      gate: gate
+      healthCheck: healthCheck
     )
     if exitCode == 0 {
       try await health.confirmCredentials(of: ["a"])
@@ -47,26 +47,28 @@ import Values
     arguments: [true, false]
   )
   func leftOut(isNode: Bool) async throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
+    let directory = try Scratch()
+    defer { directory.remove() }
     let made = try await Command.run(
       ["openssl", "req", "-x509", "-nodes", "-days", "90", "-subj", "/CN=a"]
         + ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"]
-        + ["-keyout", "\(folder.path)/a.key", "-out", "\(folder.path)/a.crt"]
+        + ["-keyout", "\(directory.path)/a.key", "-out", "\(directory.path)/a.crt"]
     )
     try #require(made.exitCode == 0, "\(made.error)")
-    let program = "elf 7f454c4602" + String(repeating: "00", count: 13) + "3e00"
+    let script = "elf 7f454c4602" + String(repeating: "00", count: 13) + "3e00"
     func host(_ name: String, isNode: Bool) -> ScriptedTransport {
       let manifest = isNode ? "kubewright-manifest 1 workers\n" : ""
-      let output = "kubewright-probe 1\n\(program)\nfree-kib 9999999\nmanifest\n\(manifest)end\n"
+      let output = "kubewright-probe 1\n\(script)\nfree-kib 9999999\nmanifest\n\(manifest)end\n"
       return ScriptedTransport(host: name) { _ in
         ScriptResult(exitCode: 0, standardOutput: output, standardError: "")
       }
     }
     var workers = EKSWorkers([host("a", isNode: true), host("b", isNode: isNode)])
-    workers.cluster.controlPlane.eks?.hybrid = HybridSpec(certificates: folder.path)
-    let probe = workers.stateReader(in: folder).probe
+    workers.cluster.controlPlane.eks?.hybrid = HybridSpec(certificates: directory.path)
+    let probe = workers.stateReader(in: directory).probe
     let skipped = try probe.skipped(by: try await probe.each())
-    #expect(skipped.mapValues(\.what) == (isNode ? ["b": "\(folder.path)/b.crt is missing"] : [:]))
+    #expect(
+      skipped.mapValues(\.what) == (isNode ? ["b": "\(directory.path)/b.crt is missing"] : [:])
+    )
   }
 }

@@ -7,7 +7,7 @@ import TestSupport
 import Testing
 import Values
 
-/// Programs that say which of their flags they refuse; `NewReleaseRealProgramTests` has real ones.
+/// Programs that say which of their flags they refuse; `NewReleaseRealBinaryTests` has real ones.
 @Suite struct NewReleaseTests {
   /// Answers as Kubernetes' programs do.
   @Test func everyRefusedFlagIsNamed() async throws {
@@ -32,7 +32,7 @@ import Values
       mode: 0o755
     )
     let flags = ["--v=1", "--gone=1", "--feature-gates=Gone=true", "--address"]
-    let command = ServerCommand(program: .scheduler, file: file, arguments: flags)
+    let command = ServerCommand(component: .scheduler, file: file, arguments: flags)
     #expect(try await command.release() == KubernetesVersion(1, 40, 0))
     #expect(
       try await command.refusals() == [
@@ -43,7 +43,7 @@ import Values
     )
   }
 
-  @Test func aProgramThatCannotBeAskedRefusesNothing() async throws {
+  @Test func aBinaryThatCannotBeAskedRefusesNothing() async throws {
     let scratch = try Scratch()
     let file = try scratch.write(
       "#!/bin/sh\ncat >/dev/null\n[ $1 != --help ] || exit 0\necho 'Error: unknown flag: --cert-dir' >&2\nexit 1\n",
@@ -51,7 +51,7 @@ import Values
       mode: 0o755
     )
     let command = ServerCommand(
-      program: .kubelet,
+      component: .kubelet,
       file: file,
       arguments: [],
       configuration: "a: 1\n"
@@ -60,10 +60,12 @@ import Values
     #expect(try await !command.namesUnknownFields())
   }
 
-  @Test func aProgramOfAnotherArchitectureIsNotAsked() async throws {
+  @Test func aBinaryOfAnotherArchitectureIsNotAsked() async throws {
     let scratch = try Scratch()
     let file = try scratch.write("\u{7F}ELF of another machine", to: "kubelet", mode: 0o755)
-    #expect(try await ServerCommand(program: .kubelet, file: file, arguments: []).release() == nil)
+    #expect(
+      try await ServerCommand(component: .kubelet, file: file, arguments: []).release() == nil
+    )
   }
 
   @Test(
@@ -75,10 +77,11 @@ import Values
       (.scheduler, "address", "bind-address"), (.scheduler, "port", "secure-port"),
       (.kubelet, "experimental-kernel-memcg-notification", "kernel-memcg-notification"),
       (.kubelet, "network-plugin", nil),
-    ] as [(ServerProgram, String, String?)]
+    ] as [(KubernetesComponent, String, String?)]
   )
-  func successorsOfThePastAreFound(_ program: ServerProgram, _ old: String, _ new: String?) {
-    let flags = Catalog.standard.flags(of: program, at: Minor(1, 34))
+  func successorsOfThePastAreFound(_ component: KubernetesComponent, _ old: String, _ new: String?)
+  {
+    let flags = Catalog.standard.flags(of: component, at: Minor(1, 34))
     #expect(SimilarNames.to(old, among: flags).first == new)
   }
 }

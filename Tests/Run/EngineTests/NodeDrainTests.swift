@@ -88,7 +88,7 @@ import Values
           let own: JSONValue = [
             "metadata": [
               "name": "a",
-              "annotations": contents.isMarked ? .object([DrainMark.key: "true"]) : [:],
+              "annotations": contents.isMarked ? .object([DrainAnnotation.key: "true"]) : [:],
             ],
             "spec": ["unschedulable": .bool(!contents.isOpen)],
           ]

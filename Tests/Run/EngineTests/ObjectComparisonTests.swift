@@ -182,7 +182,7 @@ import Values
     #expect(comparison.faults.count == 1 && comparison.lacksKinds)
   }
 
-  @Test func anEmptyFolderDeletesNothing() async throws {
+  @Test func anEmptyDirectoryDeletesNothing() async throws {
     let scratch = try Scratch()
     let store = ArtifactStore(cache: scratch.path + "/cache")
     func read() async throws -> Int {

@@ -79,13 +79,13 @@ import Values
     #expect(deployment?.content["spec"]?["replicas"]?.integer == (isAbsent ? 1 : 2))
   }
 
-  private static let former = "registry.k8s.io/e2e-test-images/busybox:1.29-4"
+  private static let previous = "registry.k8s.io/e2e-test-images/busybox:1.29-4"
 
   @Test(
     "volumes are made with an image that all nodes have, or else with the public one",
     arguments: [
       ([[ShellImage.delivered], [ShellImage.delivered]], ShellImage.delivered),
-      ([[ShellImage.delivered], []], ShellImage.published), ([[former], [former]], former),
+      ([[ShellImage.delivered], []], ShellImage.published), ([[previous], [previous]], previous),
     ]
   )
   func shellImage(_ images: [[String]], _ chosen: String) throws {

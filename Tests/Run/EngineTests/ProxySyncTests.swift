@@ -75,9 +75,9 @@ import Values
     defer { scratch.remove() }
     let unit = "#!/bin/sh\necho SubState=running; echo MainPID=\(process)\n"
     try scratch.write(unit, to: "systemctl", mode: 0o755)
-    for program in [client, "cat", "grep", "sort", "tr"] {
-      let path = try Command.path(of: program == "wget" ? "busybox" : program)
-      try await Command.run("ln", "-s", path, "\(scratch.path)/\(program)")
+    for binary in [client, "cat", "grep", "sort", "tr"] {
+      let path = try Command.path(of: binary == "wget" ? "busybox" : binary)
+      try await Command.run("ln", "-s", path, "\(scratch.path)/\(binary)")
     }
     let result = try await Command.run(
       ["python3", "-c", Self.server, metrics, "env", "PATH=\(scratch.path)"]

@@ -9,11 +9,11 @@ import Values
 /// A real kube-apiserver with its etcd on loopback, without controllers.
 enum RealAPIServer {
   /// The directory that KUBEWRIGHT_PROGRAMS names, if it has both programs.
-  static var folder: String? {
-    guard let folder = getenv("KUBEWRIGHT_PROGRAMS").map({ String(cString: $0) }),
-      ["etcd", "kube-apiserver"].allSatisfy({ access("\(folder)/\($0)", X_OK) == 0 })
+  static var directory: String? {
+    guard let directory = getenv("KUBEWRIGHT_PROGRAMS").map({ String(cString: $0) }),
+      ["etcd", "kube-apiserver"].allSatisfy({ access("\(directory)/\($0)", X_OK) == 0 })
     else { return nil }
-    return folder
+    return directory
   }
 
   private static let script = """
@@ -47,8 +47,8 @@ enum RealAPIServer {
     let scratch = try Scratch()
     let reserved = try [ReservedPort(), ReservedPort(), ReservedPort()]
     defer { withExtendedLifetime(reserved) {} }
-    let words: [String] = ["sh", "-c", script, try #require(folder)]
-    let command = LocalCommand(words + reserved.map { String($0.number) }, folder: scratch.path)
+    let words: [String] = ["sh", "-c", script, try #require(directory)]
+    let command = LocalCommand(words + reserved.map { String($0.number) }, directory: scratch.path)
     let (ports, announce) = AsyncStream.makeStream(of: Int.self)
     try await withThrowingTaskGroup(of: Void.self) { group in
       group.addTask {

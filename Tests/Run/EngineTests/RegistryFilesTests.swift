@@ -10,23 +10,25 @@ import Values
 
 /// Certificate authorities and passwords in files beside the spec.
 @Suite(.needsPackages) struct RegistryFilesTests {
-  private static func read(_ folder: Scratch, ca: String?, password: String?) throws
+  private static func read(_ directory: Scratch, ca: String?, password: String?) throws
     -> RegistryFiles
   {
     try RegistryFiles(
       readFor: [
         RegistrySpec(
           name: "r.example",
-          caFile: ca.map { "\(folder.path)/\($0)" },
-          login: password.map { RegistryLogin(username: "u", passwordFile: "\(folder.path)/\($0)") }
+          caFile: ca.map { "\(directory.path)/\($0)" },
+          login: password.map {
+            RegistryCredentials(username: "u", passwordFile: "\(directory.path)/\($0)")
+          }
         )
       ]
     )
   }
 
   /// A directory with a certificate, its key, and both in one file.
-  private static func folder() async throws -> Scratch {
-    let folder = try Scratch()
+  private static func directory() async throws -> Scratch {
+    let directory = try Scratch()
     let made = try await Command.run([
       "sh", "-euc",
       """
@@ -36,17 +38,17 @@ import Values
       openssl x509 -in ca.crt -outform der -out ca.der
       cat ca.crt ca.key >both
       { echo 'Our registry'; cat ca.crt; echo; cat ca.crt; } >two
-      """, "make", folder.path,
+      """, "make", directory.path,
     ])
     #expect(made.exitCode == 0, "\(made.error)")
-    return folder
+    return directory
   }
 
   @Test func textBetweenCertificatesIsDropped() async throws {
-    let folder = try await Self.folder()
-    defer { folder.remove() }
-    let one = try Self.read(folder, ca: "ca.crt", password: nil).authorities["r.example"]
-    let two = try Self.read(folder, ca: "two", password: nil).authorities["r.example"]
+    let directory = try await Self.directory()
+    defer { directory.remove() }
+    let one = try Self.read(directory, ca: "ca.crt", password: nil).authorities["r.example"]
+    let two = try Self.read(directory, ca: "two", password: nil).authorities["r.example"]
     let certificate = try #require(one)
     #expect(certificate.hasPrefix("-----BEGIN CERTIFICATE-----\n") && certificate.hasSuffix("-\n"))
     #expect(two == certificate + certificate)
@@ -58,10 +60,10 @@ import Values
     ("none", "cannot read the certificate authority of the registry r.example"),
   ])
   func otherFilesAreRejected(_ name: String, _ says: String) async throws {
-    let folder = try await Self.folder()
-    defer { folder.remove() }
+    let directory = try await Self.directory()
+    defer { directory.remove() }
     let failures = try #require(throws: Failures.self) {
-      try Self.read(folder, ca: name, password: nil)
+      try Self.read(directory, ca: name, password: nil)
     }
     #expect(failures.failures.map(\.kind) == [.invalidInput])
     #expect(failures.description.contains(says), "\(failures)")
@@ -72,22 +74,22 @@ import Values
     ("\u{FEFF}secret\r\n", "secret"),
   ])
   func finalLineBreaksAreNotPartOfThePassword(_ text: String, _ password: String) throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    try folder.write(text, to: "p")
-    let files = try Self.read(folder, ca: nil, password: "p")
+    let directory = try Scratch()
+    defer { directory.remove() }
+    try directory.write(text, to: "p")
+    let files = try Self.read(directory, ca: nil, password: "p")
     #expect(files.passwords == ["r.example": Sensitive(password)])
   }
 
   @Test func allInvalidFilesAreReportedTogether() throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    try folder.write("\n", to: "empty")
+    let directory = try Scratch()
+    defer { directory.remove() }
+    try directory.write("\n", to: "empty")
     let registries = ["empty", "none"].map {
       RegistrySpec(
         name: "\($0).example",
-        caFile: "\(folder.path)/ca.crt",
-        login: RegistryLogin(username: "u", passwordFile: "\(folder.path)/\($0)")
+        caFile: "\(directory.path)/ca.crt",
+        login: RegistryCredentials(username: "u", passwordFile: "\(directory.path)/\($0)")
       )
     }
     let failures = try #require(throws: Failures.self) {

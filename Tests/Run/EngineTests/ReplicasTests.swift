@@ -67,10 +67,10 @@ struct ReplicasTests {
     let clients = ClusterClients.simulated { _, path, _ in
       SecureClient.Reply(status: path == "/readyz" ? 200 : 503, body: [])
     }
-    let gate = HealthCheck(clients: clients) { _ in }
-    #expect(try await ReplicaHealthCheck.count(on: ["a"], isRepair: true, gate) == nil)
+    let healthCheck = HealthCheck(clients: clients) { _ in }
+    #expect(try await ReplicaHealthCheck.count(on: ["a"], isRepair: true, healthCheck) == nil)
     await #expect(throws: Failure.self) {
-      try await ReplicaHealthCheck.count(on: ["a"], isRepair: false, gate)
+      try await ReplicaHealthCheck.count(on: ["a"], isRepair: false, healthCheck)
     }
   }
 

@@ -41,13 +41,13 @@ import Values
         summary: "",
         reason: ""
       )
-      return ObjectRemoval(path: WorkerRights.bindingPath(name), change: change)
+      return ObjectRemoval(path: WorkerRBAC.bindingPath(name), change: change)
     }
     let others = try await api(["system:kube-proxy"])
       .subjects(at: SharedKeys.proxyPath, without: SharedKeys.proxyUser)
     let warnings = SharedKeys(wereIssued: wereIssued, users: users)
       .adjust(&removals, otherSubjects: others)
-    let expected: [String] = names.map(WorkerRights.bindingPath)
+    let expected: [String] = names.map(WorkerRBAC.bindingPath)
     #expect(removals.map(\.path) == expected)
     #expect(warnings.isEmpty == (names.count > 1))
   }

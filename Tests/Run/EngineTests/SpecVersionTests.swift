@@ -27,13 +27,13 @@ struct SpecVersionTests {
   }
 
   @Test(arguments: [("[]", true), ("[{name: cilium, version: 1.20.2}]", false)])
-  func aFormerChartServesOnlyAsTheDefault(charts: String, serves: Bool) async throws {
+  func aPreviousChartServesOnlyAsTheDefault(charts: String, serves: Bool) async throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
     let cluster: ClusterSpec = try Self.cluster("charts: \(charts)")
-    var former: ChartSpec = cluster.allCharts[0]
-    former.version = "1.20.0"
-    let archive: ChartArchive = try #require(former.archive)
+    var previous: ChartSpec = cluster.allCharts[0]
+    previous.version = "1.20.0"
+    let archive: ChartArchive = try #require(previous.archive)
     try scratch.write("chart", to: archive.member)
     let found = try? await cluster.allCharts[0].fetched(
       for: cluster,

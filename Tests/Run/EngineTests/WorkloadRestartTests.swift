@@ -158,8 +158,8 @@ import Values
 
   @Test(arguments: [("Cluster", true, true), ("Cluster", false, false), ("Job", true, false)])
   func theOldCAStaysForPodsOfOperators(kind: String, hasToken: Bool, stops: Bool) async throws {
-    let folder: String = hasToken ? "/var/run/secrets/kubernetes.io/serviceaccount" : "/data"
-    let container: JSONValue = ["volumeMounts": [["mountPath": .string(folder)]]]
+    let directory: String = hasToken ? "/var/run/secrets/kubernetes.io/serviceaccount" : "/data"
+    let container: JSONValue = ["volumeMounts": [["mountPath": .string(directory)]]]
     let owner: JSONValue = ["kind": .string(kind), "controller": true]
     let pod: JSONValue = [
       "metadata": ["name": "db-1", "namespace": "shop", "ownerReferences": [owner]],

@@ -383,8 +383,8 @@ import Values
 
   /// The repository's example causes no diagnostics.
   @Test func readsTheExample() throws {
-    let folder = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
-    let file = "/\(folder)/examples/leaf-spine/topology.yml"
+    let directory = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
+    let file = "/\(directory)/examples/leaf-spine/topology.yml"
     let text = try #require(TextFile.read(file))
     let (read, diagnostics) = Topology.read(text: text, file: file)
     #expect(diagnostics.isEmpty)

@@ -68,12 +68,12 @@ import Values
     body: (LabRunner) async throws -> Void
   ) async throws {
     // Not /tmp, which may be in memory.
-    let folder = try Scratch(in: "/var/tmp")
+    let directory = try Scratch(in: "/var/tmp")
     let home = getenv("HOME").map { String(cString: $0) } ?? "/root"
     let cache = getenv("XDG_CACHE_HOME").map { String(cString: $0) } ?? home + "/.cache"
     let lab = LabContext(
       topology: topology,
-      directory: folder.path + "/lab",
+      directory: directory.path + "/lab",
       cache: cache + "/kubewright",
       progress: { _ in }
     )
@@ -187,8 +187,10 @@ import Values
     )
     // What else fills the machine's disk does not count for a kubelet.
     let device = "stat -c %d /var/lib"
-    let computer = try await LocalCommand("stat", "-c", "%d", runner.lab.folder.path).run("stat")
-    let devices: Set = [computer, try await output(0, device), try await output(1, device)]
+    let hostDevice = try await LocalCommand("stat", "-c", "%d", runner.lab.directory.path).run(
+      "stat"
+    )
+    let devices: Set = [hostDevice, try await output(0, device), try await output(1, device)]
     #expect(devices.count == 3)
     // A mount and a process that must not survive a reboot or `down`.
     _ = try await output(
@@ -196,7 +198,7 @@ import Values
       "mount -t tmpfs x /mnt; (setsid sleep 1000 </dev/null >/dev/null 2>&1 &)"
     )
 
-    let pid = TextFile.read(runner.lab.folder.directory(of: "two").process)
+    let pid = TextFile.read(runner.lab.directory.directory(of: "two").process)
     try await runner.reboot(host: "one")
     #expect(try await output(0, "findmnt -n /mnt || echo gone") == "gone\n")
     #expect(try await output(0, "find /sys/fs/cgroup -name kubepods") == "")
@@ -206,7 +208,7 @@ import Values
     #expect(try await runner.status().map(\.state) == [.stopped, .running])
     _ = try await runner.up()
     #expect(try await output(0, "cat /root/file /var/lib/file") == "kept\nkept\n")
-    #expect(TextFile.read(runner.lab.folder.directory(of: "two").process) == pid)
+    #expect(TextFile.read(runner.lab.directory.directory(of: "two").process) == pid)
     #expect(try await runner.status().map(\.state) == [.running, .running])
 
     try await runner.kill(host: "one", losesDisk: true)
@@ -251,15 +253,15 @@ import Values
   }
 
   private func expectNothingLeft(_ runner: LabRunner) async throws {
-    #expect(!TextFile.exists(runner.lab.folder.path))
+    #expect(!TextFile.exists(runner.lab.directory.path))
     #expect(!TextFile.exists("/run/netns/\(runner.lab.names.lab)"))
     let links = try await LocalCommand("ip", "-brief", "link").run("list links")
     #expect(!links.contains(runner.lab.names.lab))
     #expect(controlGroups(of: runner) == [])
     #expect(TextFile.read("/proc/self/mounts")?.contains(runner.lab.names.lab) == false)
-    #expect(TextFile.read("/proc/self/mounts")?.contains(runner.lab.folder.path) == false)
+    #expect(TextFile.read("/proc/self/mounts")?.contains(runner.lab.directory.path) == false)
     let loops = try await LocalCommand("losetup", "--all").run("list loop devices")
-    #expect(!loops.contains(runner.lab.folder.path))
+    #expect(!loops.contains(runner.lab.directory.path))
     let processes = try await LocalCommand("ps", "-e", "-o", "args").run("list processes")
     #expect(!processes.contains(runner.lab.names.machine("")))
     #expect(try await runner.status().map(\.state) == [.absent, .absent])

@@ -95,7 +95,7 @@ import Values
   }
 
   @Test func sshUsesOnlyTheLabsKeys() throws {
-    let shell = LabShell(folder: LabDirectory("/nowhere/50% off"))
+    let shell = LabShell(directory: LabDirectory("/nowhere/50% off"))
     let machine = Machine(name: "a", address: IPAddress(raw: 0x0A00_0001))
     let words = shell.command(["echo", "a b"], on: machine).words
     #expect(words.suffix(2) == ["root@10.0.0.1", "echo 'a b'"])
@@ -172,7 +172,7 @@ import Values
     )
     for machine in lab.topology.machines {
       try MachineSeed.File(path: "etc/ssh/ssh_host_ed25519_key.pub", text: "ssh-ed25519 AAAA\n")
-        .write(below: lab.folder.directory(of: machine.name).seed)
+        .write(below: lab.directory.directory(of: machine.name).seed)
     }
     let before = try LabClusterSpec(lab: lab).text(version: "v1.20.2")
     try MachineSeed.File(path: "amd64/images/coredns.tar", text: "").write(

@@ -10,7 +10,7 @@ import Values
 
 /// Hosts on which nothing runs but sshd.
 @Suite(.needsLinux) struct SSHDMachineTests {
-  @Test func onlySuchHostsHaveStandIns() {
+  @Test func onlySuchHostsHaveFakes() {
     let machines = Machine.System.allCases.map {
       Machine(name: $0.rawValue, address: IPAddress(raw: 0x0A00_0001), system: $0)
     }
@@ -19,7 +19,7 @@ import Values
       management: Topology.standardManagement,
       machines: machines
     )
-    let withStandIns = machines.filter { machine in
+    let withFakes = machines.filter { machine in
       let seed = MachineSeed(
         topology: topology,
         machine: machine,
@@ -28,7 +28,7 @@ import Values
       )
       return seed.files.contains { $0.path == "usr/bin/systemctl" && $0.mode == 0o755 }
     }
-    #expect(withStandIns.map(\.system) == [.sshd])
+    #expect(withFakes.map(\.system) == [.sshd])
   }
 
   /// The stand-in for systemctl answers as the real one does, and runs the programs of oneshot units.

@@ -128,9 +128,9 @@ import Values
     // The configuration's default route replaces the lab's.
     #expect(run.contains("  ip -n machine route append 0.0.0.0/0 via 10.0.0.1\n"))
     #expect(!run.contains("route add default via 172."))
-    let computer = try scripts(2).container
-    #expect(!computer.contains("rm -rf") && !computer.contains("/mnt/flash"))
-    #expect(computer.contains("  ip -n machine route add default via 172.30.77.1\n"))
+    let machine = try scripts(2).container
+    #expect(!machine.contains("rm -rf") && !machine.contains("/mnt/flash"))
+    #expect(machine.contains("  ip -n machine route add default via 172.30.77.1\n"))
   }
 
   @Test func scriptsPassShellcheck() async throws {
@@ -215,7 +215,7 @@ import Values
 
   @Test func commandsOnSwitchesUseSudo() throws {
     let machines = try topology().machines
-    let shell = LabShell(folder: LabDirectory("/nowhere"))
+    let shell = LabShell(directory: LabDirectory("/nowhere"))
     #expect(
       shell.command(["id", "-u"], on: machines[0]).words.suffix(2)
         == ["admin@172.30.77.2", "sudo -n -- id -u"]
@@ -252,11 +252,11 @@ import Values
   @Test func findsSwiftsLibraries() {
     let line = "7f00-7f01 r-xp 00000000 fe:00 12  "
     #expect(
-      OperatorMounts.libraryFolder(maps: "\(line)/opt/swift/lib/libswiftCore.so\n")
+      OperatorMounts.libraryDirectory(maps: "\(line)/opt/swift/lib/libswiftCore.so\n")
         == "/opt/swift/lib"
     )
-    #expect(OperatorMounts.libraryFolder(maps: "\(line)/usr/lib/libswiftCore.so\n") == nil)
-    #expect(OperatorMounts.libraryFolder(maps: "\(line)/usr/bin/kubewright\n") == nil)
+    #expect(OperatorMounts.libraryDirectory(maps: "\(line)/usr/lib/libswiftCore.so\n") == nil)
+    #expect(OperatorMounts.libraryDirectory(maps: "\(line)/usr/bin/kubewright\n") == nil)
   }
 
   @Test func mountsTheOperatorsFiles() async throws {

@@ -103,8 +103,8 @@ import Values
     ("eks-worker", ["eks", "worker-1", "worker-2"]),
   ])
   func examplesAreValid(name: String, machines: [String]) throws {
-    let folder = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
-    let file = "/\(folder)/examples/\(name)/topology.yaml"
+    let directory = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
+    let file = "/\(directory)/examples/\(name)/topology.yaml"
     let text = try #require(TextFile.read(file))
     let (topology, diagnostics) = Topology.read(text: text, file: file)
     #expect(diagnostics.isEmpty)

@@ -89,8 +89,8 @@ import Values
   ])
   func usesKVMOnlyIfAKernelBoots(code: Int32, console: String, want: QEMU.Accelerator) async throws
   {
-    let trial = LocalCommand("sh", "-c", #"printf %s "$0"; exit "$1""#, console, "\(code)")
-    #expect(QEMU.Accelerator(after: try await trial.outcome()) == want)
+    let probe = LocalCommand("sh", "-c", #"printf %s "$0"; exit "$1""#, console, "\(code)")
+    #expect(QEMU.Accelerator(after: try await probe.outcome()) == want)
   }
 
   @Test func hasNoWayOut() throws {
@@ -115,7 +115,7 @@ import Values
     #expect(try scripts("{name: a, system: vm, memory: 1Gi}").start.contains("memory=\n"))
   }
 
-  @Test func namesMissingPrograms() throws {
+  @Test func namesMissingBinaries() throws {
     let hosts = "[{name: a, system: vm, arch: arm64}, {name: b, system: vm, arch: arm64}]"
     let topology = try #require(read("{hosts: \(hosts)}").0)
     let missing = Prerequisites.missing(
@@ -143,23 +143,25 @@ import Values
   }
 
   @Test func doesNotUseAnInterruptedBuild() async throws {
-    let folder = try Scratch()
-    let cache = RootFileSystemCache(cache: folder.path)
+    let directory = try Scratch()
+    let cache = RootFileSystemCache(cache: directory.path)
     let silent: LabProgress = { _ in }
-    let path = cache.folder + "/packages"
+    let path = cache.directory + "/packages"
     await #expect(throws: CancellationError.self) {
       try await cache.create(path, "building", silent) { target in
         try TextFile.write("", to: target + "/half")
         throw CancellationError()
       }
     }
-    #expect(try await LocalCommand("ls", cache.folder).run("list") == "packages.lock\n")
+    #expect(try await LocalCommand("ls", cache.directory).run("list") == "packages.lock\n")
     for name in ["whole", "again"] {
       try await cache.create(path, "building", silent) {
         try TextFile.write("", to: "\($0)/\(name)")
       }
     }
     #expect(["half", "whole", "again"].filter { TextFile.exists("\(path)/\($0)") } == ["whole"])
-    #expect(try await LocalCommand("ls", cache.folder).run("list") == "packages\npackages.lock\n")
+    #expect(
+      try await LocalCommand("ls", cache.directory).run("list") == "packages\npackages.lock\n"
+    )
   }
 }

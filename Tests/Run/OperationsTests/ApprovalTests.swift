@@ -94,9 +94,9 @@ import Foundation
   }
 
   @Test func aFileThatIsEditedDuringARunNeedsConsent() async throws {
-    let before = try await inCheckout { try await NamedContents(of: $0.cluster) }
+    let before = try await inCheckout { try await ReferencedFiles(of: $0.cluster) }
     let after = try await inCheckout(edited: "values.yaml") {
-      try await NamedContents(of: $0.cluster)
+      try await ReferencedFiles(of: $0.cluster)
     }
     let (approval, plan) = (Approval(of: .procedure) { _ in false }, Self.plan())
     #expect(try await approval.allows(plan, from: before, after: []) { _ in })
@@ -107,9 +107,9 @@ import Foundation
   }
 
   @Test func anEditWhileTheFirstPlanIsMadeIsNotAgreed() async throws {
-    let after = try await inCheckout(edited: "token") { try await NamedContents(of: $0.cluster) }
+    let after = try await inCheckout(edited: "token") { try await ReferencedFiles(of: $0.cluster) }
     let (approval, first) = (Approval { $0.next != .done }, Self.plan())
-    await approval.begin(with: try await inCheckout { try await NamedContents(of: $0.cluster) })
+    await approval.begin(with: try await inCheckout { try await ReferencedFiles(of: $0.cluster) })
     #expect(try await approval.allows(first, from: after, after: []) { _ in })
     var second = first
     second.next = .done
@@ -119,9 +119,9 @@ import Foundation
   }
 
   @Test func aPlanDoesNotCountAgainAfterANewerSecret() async throws {
-    let newer = try await inCheckout(edited: "token") { try await NamedContents(of: $0.cluster) }
+    let newer = try await inCheckout(edited: "token") { try await ReferencedFiles(of: $0.cluster) }
     try await inCheckout { session in
-      let own = try await NamedContents(of: session.cluster)
+      let own = try await ReferencedFiles(of: session.cluster)
       let (seal, spec) = (try own.seal(key: session.sealKey), Digest(of: session.specText ?? ""))
       var saved = SavedPlan(Self.plan(), again: Self.plan(), spec: spec, files: seal)
       try await SpecHistory(session: session).record(own)
@@ -158,7 +158,7 @@ import Foundation
   @Test(arguments: files.keys.sorted().map { ($0, true) } + [("token", false)])
   func aSavedPlanIsBoundToEachFile(_ name: String, hasKey: Bool) async throws {
     let saved = try await inCheckout { session in
-      let contents = try await NamedContents(of: session.cluster)
+      let contents = try await ReferencedFiles(of: session.cluster)
       let seal = try contents.seal(key: hasKey ? session.sealKey : nil)
       let spec = Digest(of: session.specText ?? "")
       return SavedPlan(Self.plan(), again: Self.plan(), spec: spec, files: seal)

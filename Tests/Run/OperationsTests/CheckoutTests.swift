@@ -38,17 +38,17 @@ struct CheckoutTests {
     }
   }
 
-  private static func staged(in folder: Scratch) async throws -> Set<String> {
+  private static func staged(in directory: Scratch) async throws -> Set<String> {
     let script = #"cd "$0" && git init -q && git -c core.excludesFile= add -A && git ls-files"#
-    let result = try await Command.run("sh", "-c", script, folder.path)
+    let result = try await Command.run("sh", "-c", script, directory.path)
     try #require(result.exitCode == 0, "\(result.error)")
     return Set(result.output.split(separator: "\n").map(String.init))
   }
 
   @Test(arguments: [nil, "", "notes", "notes\r\n*.backup\r\n"] as [String?])
   func gitStagesNoSecret(existing: String?) async throws {
-    let folder = try Scratch()
-    if let existing { try folder.write(existing, to: ".gitignore") }
+    let directory = try Scratch()
+    if let existing { try directory.write(existing, to: ".gitignore") }
     let open: [String] = [
       "cluster.yaml", "multipath.conf", "team.conf", "ca.crt", "apps/token/a.yaml",
     ]
@@ -57,33 +57,38 @@ struct CheckoutTests {
       "etcd-20261218T155103Z.db", "etcd-20261218T155103Z.state", "before-v1.34.3.db",
       "kube-vip.conf", "ca.key", "certificates/rack-1.key", "id [1]",
     ]
-    for name in try open + secrets + Self.secretsOfTheManual() { try folder.write("x", to: name) }
-    let checkout = Checkout(ofSpec: "\(folder.path)/cluster.yaml")
+    for name in try open + secrets + Self.secretsOfTheManual() {
+      try directory.write("x", to: name)
+    }
+    let checkout = Checkout(ofSpec: "\(directory.path)/cluster.yaml")
     try checkout.ignoreSecrets(and: ["id [1]"])
-    #expect(try await Self.staged(in: folder) == Set(open + [".gitignore"]))
-    let text = try folder.text(of: ".gitignore")
+    #expect(try await Self.staged(in: directory) == Set(open + [".gitignore"]))
+    let text = try directory.text(of: ".gitignore")
     #expect(text.hasPrefix(existing ?? "#") && !text.contains("notes#"))
     try checkout.ignoreSecrets()
-    #expect(try folder.text(of: ".gitignore") == text)
+    #expect(try directory.text(of: ".gitignore") == text)
   }
 
   @Test func aConversionStagesOnlyItsSpec() async throws {
-    let (source, folder) = (try Scratch(), try Scratch())
+    let (source, directory) = (try Scratch(), try Scratch())
     defer { source.remove() }
     let file = try source.write(
       "configs: {r.example: {auth: {username: u, password: p}}}",
       to: "r.yaml"
     )
     var choices = Conversion.Choices()
-    choices.logins = [SSHSpec(address: "192.0.2.1", identityFile: try folder.write("x", to: "id"))]
-    let (conversion, _) = try await ConvertOperation(from: [file], to: "\(folder.path)/c.yaml").run(
-      choices
-    )
+    choices.logins = [
+      SSHSpec(address: "192.0.2.1", identityFile: try directory.write("x", to: "id"))
+    ]
+    let (conversion, _) = try await ConvertOperation(from: [file], to: "\(directory.path)/c.yaml")
+      .run(
+        choices
+      )
     #expect(conversion.files.count == 1)
     #expect(
       conversion.text.contains("identityFile: id") && conversion.text.contains("hostHours: 43800")
     )
-    #expect(try await Self.staged(in: folder) == [".gitignore", "c.yaml"])
+    #expect(try await Self.staged(in: directory) == [".gitignore", "c.yaml"])
   }
 
   @Test func theManualHasTheSameLines() throws {
@@ -100,7 +105,9 @@ struct CheckoutTests {
     ("/home/ann/prod", "../id", "../id"),
     ("", "/etc/id", "/etc/id"),
   ])
-  func aKeyIsFoundInAClone(folder: String, key: String, wanted: String) {
-    #expect(Checkout(ofSpec: "\(folder)/cluster.yaml").portable(key, home: "/home/ann") == wanted)
+  func aKeyIsFoundInAClone(directory: String, key: String, wanted: String) {
+    #expect(
+      Checkout(ofSpec: "\(directory)/cluster.yaml").portable(key, home: "/home/ann") == wanted
+    )
   }
 }

@@ -48,9 +48,9 @@ import Values
       hosts: [HostSpec(name: "one", ssh: nil, nodeIP: IPAddress(raw: 1), roles: [.etcd])]
     )
     cluster.etcd.snapshots.copy = "true"
-    let host = FolderHost(
+    let host = DirectoryHost(
       moved: ["/usr/local/libexec", "/etc/etcd", "/var/lib/kubewright"],
-      folder: scratch.path
+      directory: scratch.path
     )
     try await ClusterSession.with(
       cluster,

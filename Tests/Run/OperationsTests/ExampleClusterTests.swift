@@ -13,16 +13,16 @@ import Foundation
 
 /// The specs in examples/clusters, checked as `kubewright validate --allow-missing` does.
 @Suite struct ExampleClusterTests {
-  private static let folder =
+  private static let directory =
     "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/") + "/examples/clusters"
 
   static func names() throws -> [String] {
-    try FileManager.default.contentsOfDirectory(atPath: folder).filter { $0 != "README.md" }
+    try FileManager.default.contentsOfDirectory(atPath: directory).filter { $0 != "README.md" }
       .sorted()
   }
 
   private static func text(_ path: String) throws -> String {
-    String(decoding: try Data(contentsOf: URL(filePath: "\(folder)/\(path)")), as: UTF8.self)
+    String(decoding: try Data(contentsOf: URL(filePath: "\(directory)/\(path)")), as: UTF8.self)
   }
 
   @Test(arguments: try names())
@@ -30,7 +30,7 @@ import Foundation
     let result = SpecReader.read(text: try Self.text("\(name)/cluster.yaml"), file: name)
     #expect(result.diagnostics.map(\.description) == [])
     let spec = try #require(result.spec)
-      .resolvingPaths(besideSpec: "\(Self.folder)/\(name)/cluster.yaml", home: "/nonexistent")
+      .resolvingPaths(besideSpec: "\(Self.directory)/\(name)/cluster.yaml", home: "/nonexistent")
     let files = try await SpecFiles(of: spec, allowsMissing: true)
     #expect(files.faults == [])
     // Only what does not belong in a repository may be missing.

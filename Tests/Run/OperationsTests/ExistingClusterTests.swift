@@ -9,16 +9,16 @@ import Values
 
 /// What `kubewright adopt` makes of a cluster that somebody else made.
 @Suite struct ExistingClusterTests {
-  static func pod(_ program: String, _ flags: [String]) -> String {
+  static func pod(_ component: String, _ flags: [String]) -> String {
     """
     apiVersion: v1
     kind: Pod
-    metadata: {name: \(program), namespace: kube-system}
+    metadata: {name: \(component), namespace: kube-system}
     spec:
       containers:
-      - name: \(program)
+      - name: \(component)
         command:
-        - \(program)
+        - \(component)
         - \(flags.joined(separator: "\n    - "))
     """
   }
@@ -218,7 +218,7 @@ import Values
     #expect(spec.hosts.last?.roles == [.etcd, .worker])
   }
 
-  @Test func `the usual folders of pod networks are accepted`() throws {
+  @Test func `the usual directories of pod networks are accepted`() throws {
     _ = try Self.cluster(
       others: [
         "containerd": """
@@ -236,7 +236,7 @@ import Values
     ).spec()
   }
 
-  struct Obstacle: Sendable, CustomTestStringConvertible {
+  struct Blocker: Sendable, CustomTestStringConvertible {
     var testDescription: String
     var make: @Sendable () throws -> ExistingCluster
 
@@ -246,51 +246,51 @@ import Values
     }
   }
 
-  static let obstacles = [
-    Obstacle("the cluster has more nodes: two") { try cluster(hosts: [1]) },
-    Obstacle("host-3: is not a node of the cluster") { try cluster(hosts: [1, 2, 3]) },
-    Obstacle("none of these hosts runs a control plane of kubeadm, or one as systemd services") {
+  static let blockers = [
+    Blocker("the cluster has more nodes: two") { try cluster(hosts: [1]) },
+    Blocker("host-3: is not a node of the cluster") { try cluster(hosts: [1, 2, 3]) },
+    Blocker("none of these hosts runs a control plane of kubeadm, or one as systemd services") {
       try cluster(hosts: [2])
     },
-    Obstacle(
+    Blocker(
       "its kube-apiserver has settings that no key of the spec sets: --token-auth-file=/etc/tokens"
     ) {
       try cluster(apiServer: apiFlags + ["--token-auth-file=/etc/tokens"])
     },
-    Obstacle("authorizes by Node,RBAC,Webhook, not Node,RBAC") {
+    Blocker("authorizes by Node,RBAC,Webhook, not Node,RBAC") {
       try cluster(apiServer: apiFlags + ["--authorization-mode=Node,RBAC,Webhook"])
     },
-    Obstacle("its pods have IPv4 and IPv6 addresses, and its services IPv4") {
+    Blocker("its pods have IPv4 and IPv6 addresses, and its services IPv4") {
       try cluster(controllers: ["--cluster-cidr=10.200.0.0/16,fd00::/48"])
     },
-    Obstacle("host-2: its node has IPv4 addresses, and its pods IPv4 and IPv6") {
+    Blocker("host-2: its node has IPv4 addresses, and its pods IPv4 and IPv6") {
       try cluster(apiServer: dualFlags, controllers: ["--cluster-cidr=10.200.0.0/16,fd00::/48"])
     },
-    Obstacle("the pod network 10.200.0.1/16 is neither a network nor a pair") {
+    Blocker("the pod network 10.200.0.1/16 is neither a network nor a pair") {
       try cluster(controllers: ["--cluster-cidr=10.200.0.1/16"])
     },
-    Obstacle("its etcd has settings that no key of the spec sets: --data-dir=/data") {
+    Blocker("its etcd has settings that no key of the spec sets: --data-dir=/data") {
       let volume =
         "\n    volumeMounts: [{name: a, mountPath: /data}]\n  volumes: [{name: a, hostPath: {path: /data}}]"
       return try cluster(others: ["pod:etcd": pod("etcd", ["--data-dir=/data"]) + volume])
     },
-    Obstacle("its API server advertises 10.9.9.9, but its node has the address 10.0.0.1") {
+    Blocker("its API server advertises 10.9.9.9, but its node has the address 10.0.0.1") {
       try cluster(apiServer: apiFlags + ["--advertise-address=10.9.9.9"])
     },
-    Obstacle("host-2: has static pods, which only control planes can have: agent") {
+    Blocker("host-2: has static pods, which only control planes can have: agent") {
       try cluster(worker: ["pod:agent": pod("agent", ["--now"])])
     },
-    Obstacle("which start when the originals are removed: etcd.yaml.backup") {
+    Blocker("which start when the originals are removed: etcd.yaml.backup") {
       try cluster(others: ["pod:etcd.yaml.backup": pod("etcd", ["--name=one"])])
     },
-    Obstacle(
+    Blocker(
       "two: its kubelet has settings that no key of the spec sets: --cloud-provider=aws"
     ) {
       try cluster(worker: [
         "service:kubelet": "kubelet\0--node-ip=10.0.0.2\0--cloud-provider=aws"
       ])
     },
-    Obstacle("some components turn the feature gate TTLAfterFinished on, and others off") {
+    Blocker("some components turn the feature gate TTLAfterFinished on, and others off") {
       try cluster(
         apiServer: apiFlags + ["--feature-gates=TTLAfterFinished=true"],
         worker: [
@@ -299,59 +299,59 @@ import Values
         ]
       )
     },
-    Obstacle("two: its kube-apiserver differs from that of one: --event-ttl") {
+    Blocker("two: its kube-apiserver differs from that of one: --event-ttl") {
       try cluster(worker: second(["--event-ttl=5h"]))
     },
-    Obstacle("--root-dir=/data (mount the disk at /var/lib/kubelet instead)") {
+    Blocker("--root-dir=/data (mount the disk at /var/lib/kubelet instead)") {
       try cluster(worker: ["service:kubelet": "kubelet\0--root-dir\0/data"])
     },
-    Obstacle(
+    Blocker(
       "its containerd has other settings for pod networks: bin_dir=\"/usr/lib/cni\" conf_dir='/cni'"
     ) {
       try cluster(others: [
         "containerd": "[cni]\n  bin_dir = \"/usr/lib/cni\"\n  conf_dir = '/cni'\n"
       ])
     },
-    Obstacle("its kubelet has other settings for pod networks: --network-plugin=kubenet") {
+    Blocker("its kubelet has other settings for pod networks: --network-plugin=kubenet") {
       try cluster(worker: ["service:kubelet": "kubelet\0--network-plugin=kubenet"])
     },
-    Obstacle(
+    Blocker(
       "host-2: its control plane differs from that of host-1: --service-account-issuer of "
         + "kube-apiserver"
     ) {
       try cluster(worker: second(["--service-account-issuer=https://other"]))
     },
-    Obstacle("host-2: its control plane differs from that of host-1: the key of service accounts") {
+    Blocker("host-2: its control plane differs from that of host-1: the key of service accounts") {
       try cluster(others: ["sa.key": "a"], worker: second().merging(["sa.key": "b"]) { $1 })
     },
     // Root on a worker can write manifests.
-    Obstacle("host-2: its control plane differs from that of host-1: the key of service accounts") {
+    Blocker("host-2: its control plane differs from that of host-1: the key of service accounts") {
       try cluster(others: ["sa.key": "a"], worker: second())
     },
-    Obstacle("host-2: runs an etcd that is not among the --etcd-servers of the API servers") {
+    Blocker("host-2: runs an etcd that is not among the --etcd-servers of the API servers") {
       try cluster(
         apiServer: apiFlags + ["--etcd-servers=https://127.0.0.1:2379"],
         worker: ["pod:etcd": pod("etcd", ["--name=two"])]
       )
     },
-    Obstacle("PodSecurityPolicy is on") {
+    Blocker("PodSecurityPolicy is on") {
       try cluster(
         apiServer: ["--service-cluster-ip-range=10.90.0.0/16"]
           + ["--enable-admission-plugins=PodSecurityPolicy"]
       )
     },
-    Obstacle("some nodes run without kube-proxy") {
+    Blocker("some nodes run without kube-proxy") {
       try cluster(others: ["kube-proxy": "{}"], worker: ["service:kube-proxy": "kube-proxy"])
     },
-    Obstacle("the cluster's API does not answer") { try cluster(others: ["version": ""]) },
+    Blocker("the cluster's API does not answer") { try cluster(others: ["version": ""]) },
   ]
 
-  @Test(arguments: obstacles) func whatASpecCannotExpressIsRefused(_ obstacle: Obstacle) {
+  @Test(arguments: blockers) func whatASpecCannotExpressIsRefused(_ blocker: Blocker) {
     do {
-      _ = try obstacle.make().spec()
+      _ = try blocker.make().spec()
       Issue.record("it was accepted")
     } catch {
-      #expect("\(error)".contains(obstacle.testDescription))
+      #expect("\(error)".contains(blocker.testDescription))
     }
   }
 }

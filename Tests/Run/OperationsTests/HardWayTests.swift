@@ -156,42 +156,42 @@ import Values
     #expect(spec.network.proxyConfig["ipvs"] == ["strictARP": true])
   }
 
-  struct Obstacle: Sendable, CustomTestStringConvertible {
+  struct Blocker: Sendable, CustomTestStringConvertible {
     var testDescription: String
     var control: [String: String] = [:]
     var worker: [String: String] = [:]
   }
 
-  static let obstacles = [
-    Obstacle(
+  static let blockers = [
+    Blocker(
       testDescription:
         "its kubelet has settings that no key of the spec sets: staticPodPath: /etc/pods",
       worker: ["config:kubelet": kubelet + "staticPodPath: /etc/pods"]
     ),
-    Obstacle(
+    Blocker(
       testDescription: "sets: staticPodURL\n",
       worker: ["config:kubelet": kubelet + "staticPodURL: https://me:secret@pods.example\n"]
     ),
-    Obstacle(
+    Blocker(
       testDescription: "its kube-scheduler has settings that no key of the spec sets: extenders",
       control: ["config:kube-scheduler": scheduler + "extenders: [{tlsConfig: {keyData: a2V5}}]\n"]
     ),
-    Obstacle(
+    Blocker(
       testDescription: "has the configuration file /k/kubelet.yaml, which is missing or not YAML",
       worker: ["config:kubelet": "- a\n b: ["]
     ),
-    Obstacle(
+    Blocker(
       testDescription: "Server: is not a node of the cluster",
       control: ["api-servers": "{}"]
     ),
   ]
 
-  @Test(arguments: obstacles) func whatASpecCannotExpressIsRefused(_ obstacle: Obstacle) {
+  @Test(arguments: blockers) func whatASpecCannotExpressIsRefused(_ blocker: Blocker) {
     do {
-      _ = try Self.cluster(obstacle.control, worker: obstacle.worker).spec()
+      _ = try Self.cluster(blocker.control, worker: blocker.worker).spec()
       Issue.record("it was accepted")
     } catch {
-      #expect("\(error)".contains(obstacle.testDescription), "\(error)")
+      #expect("\(error)".contains(blocker.testDescription), "\(error)")
     }
   }
 }

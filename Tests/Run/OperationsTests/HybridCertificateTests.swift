@@ -17,16 +17,16 @@ import Foundation
 /// The certificates that users made for hybrid nodes, here with OpenSSL.
 @Suite(.needsPackages) struct HybridCertificateTests {
   @Test func statusTellsWhenTheyExpire() async throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    let path = "\(folder.path)/rack-1"
+    let directory = try Scratch()
+    defer { directory.remove() }
+    let path = "\(directory.path)/rack-1"
     let made = try await Command.run(
       ["openssl", "req", "-x509", "-nodes", "-days", "90", "-subj", "/CN=rack-1"]
         + ["-newkey", "ec", "-pkeyopt", "ec_paramgen_curve:P-256"]
         + ["-keyout", "\(path).key", "-out", "\(path).crt"]
     )
     try #require(made.exitCode == 0, "\(made.error)")
-    let hybrid = HybridSpec(certificates: folder.path)
+    let hybrid = HybridSpec(certificates: directory.path)
     let cluster = ClusterSpec(
       name: "racks",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 33, 1)),

@@ -23,8 +23,8 @@ import Values
   private func convert(_ more: [String: String] = [:], from name: String = "") async throws
     -> String
   {
-    let folder = try Scratch()
-    defer { folder.remove() }
+    let directory = try Scratch()
+    defer { directory.remove() }
     let files = [
       "hosts.ini": Self.inventory, "inventory.ini": "[kube_control_plane]\n[kube_node]\n",
       "group_vars/all/all.yml": "kubelet_max_pods: 30\n",
@@ -33,11 +33,11 @@ import Values
       "host_vars/b.yml": "kubelet_max_pods: 50\n",
     ]
     for (path, text) in files.merging(more, uniquingKeysWith: { $1 }) {
-      _ = try folder.write(text, to: path)
+      _ = try directory.write(text, to: path)
     }
     let operation = ConvertOperation(
-      from: ["\(folder.path)/\(name)"],
-      to: "\(folder.path)/new.yaml"
+      from: ["\(directory.path)/\(name)"],
+      to: "\(directory.path)/new.yaml"
     )
     let (conversion, errors) = try await operation.run(Conversion.Choices())
     #expect(errors.isEmpty)

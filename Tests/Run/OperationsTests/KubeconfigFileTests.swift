@@ -38,20 +38,20 @@ import Foundation
     """
 
   @Test func otherClustersStayAndTheSameOneIsReplaced() throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    try folder.write(Self.other, to: "real")
+    let directory = try Scratch()
+    defer { directory.remove() }
+    try directory.write(Self.other, to: "real")
     try FileManager.default.createSymbolicLink(
-      atPath: folder.path + "/config",
+      atPath: directory.path + "/config",
       withDestinationPath: "real"
     )
     let file = KubeconfigFile(
-      environment: ["KUBECONFIG": "\(folder.path)/config:/elsewhere"],
+      environment: ["KUBECONFIG": "\(directory.path)/config:/elsewhere"],
       state: "/state"
     )
     #expect(try file.add(Self.kubeconfig("first"), as: "new") == "new-2")
     #expect(try file.add(Self.kubeconfig("second"), as: "new") == "new-2")
-    let text = try folder.text(of: "real")
+    let text = try directory.text(of: "real")
     for kept in [
       "https://old:6443", "keep-me", "namespace: shop", "https://second:6443",
       "current-context: new-2", "cluster: renamed",
@@ -63,16 +63,19 @@ import Foundation
 
   @Test(arguments: [true, false])
   func onlyOurClusterIsRemoved(isOurs: Bool) throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    try folder.write(Self.other, to: "config")
-    let file = KubeconfigFile(environment: ["KUBECONFIG": "\(folder.path)/config"], state: "/state")
+    let directory = try Scratch()
+    defer { directory.remove() }
+    try directory.write(Self.other, to: "config")
+    let file = KubeconfigFile(
+      environment: ["KUBECONFIG": "\(directory.path)/config"],
+      state: "/state"
+    )
     #expect(try file.remove(Self.kubeconfig("a"), as: "new") == nil)
-    #expect(try folder.text(of: "config") == Self.other)
+    #expect(try directory.text(of: "config") == Self.other)
     _ = try file.add(Self.kubeconfig("a", authority: isOurs ? "CA" : "THEIRS"), as: "new")
-    let before = try folder.text(of: "config")
+    let before = try directory.text(of: "config")
     #expect(try file.remove(Self.kubeconfig("b"), as: "new") == (isOurs ? "new-2" : nil))
-    let text = try folder.text(of: "config")
+    let text = try directory.text(of: "config")
     if isOurs {
       #expect(!text.contains("new-2") && !text.contains("current-context"))
       #expect(text.contains("https://old:6443") && text.contains("keep-me"))
@@ -93,14 +96,14 @@ import Foundation
     ["first", "second"]
   )
   func aNamesakeStays(content: String, place: String) throws {
-    let folder = try Scratch()
-    try folder.write(content, to: place)
-    let paths = "\(folder.path)/first:\(folder.path)/second"
+    let directory = try Scratch()
+    try directory.write(content, to: place)
+    let paths = "\(directory.path)/first:\(directory.path)/second"
     let file = KubeconfigFile(environment: ["KUBECONFIG": paths], state: "/state")
     for _ in 1...2 { #expect(try file.add(Self.kubeconfig("a"), as: "new") == "new-2") }
     #expect(try file.remove(Self.kubeconfig("a"), as: "new") == "new-2")
     // The first file is written again, in another style.
-    #expect(try folder.text(of: place).filter(\.isLetter).contains(content.filter(\.isLetter)))
+    #expect(try directory.text(of: place).filter(\.isLetter).contains(content.filter(\.isLetter)))
   }
 
   /// The first cluster has the address a, the CA A and the state directory /a.
@@ -112,16 +115,16 @@ import Foundation
   func aClusterIsRecognizedAfterOneChange(server: String, ca: String, state: String, name: String)
     throws
   {
-    let folder = try Scratch()
-    _ = try KubeconfigFile(environment: ["HOME": folder.path], state: "/a")
+    let directory = try Scratch()
+    _ = try KubeconfigFile(environment: ["HOME": directory.path], state: "/a")
       .add(Self.kubeconfig("a", authority: "A"), as: "new")
-    let file = KubeconfigFile(environment: ["HOME": folder.path], state: state)
+    let file = KubeconfigFile(environment: ["HOME": directory.path], state: state)
     #expect(try file.add(Self.kubeconfig(server, authority: ca), as: "new") == name)
   }
 
   @Test func anEntryOfAnEarlierVersionIsReplacedAndKeepsItsNamespace() throws {
-    let folder = try Scratch()
-    try folder.write(
+    let directory = try Scratch()
+    try directory.write(
       """
       clusters: [{name: new, cluster: {server: "https://a:6443", certificate-authority-data: Q0E=}}]
       contexts: [{name: new, context: {cluster: new, user: new, namespace: shop}}]
@@ -129,30 +132,35 @@ import Foundation
       """,
       to: ".kube/config"
     )
-    let file = KubeconfigFile(environment: ["HOME": folder.path], state: "/state")
+    let file = KubeconfigFile(environment: ["HOME": directory.path], state: "/state")
     #expect(try file.add(Self.kubeconfig("b"), as: "new") == "new")
-    let text = try folder.text(of: ".kube/config")
+    let text = try directory.text(of: ".kube/config")
     #expect(text.contains("namespace: shop") && !text.contains("former"))
   }
 
   @Test func aMissingFileIsCreatedForItsOwner() throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    _ = try KubeconfigFile(environment: ["HOME": folder.path], state: "/state").add(
+    let directory = try Scratch()
+    defer { directory.remove() }
+    _ = try KubeconfigFile(environment: ["HOME": directory.path], state: "/state").add(
       Self.kubeconfig("a"),
       as: "new"
     )
-    let attributes = try FileManager.default.attributesOfItem(atPath: folder.path + "/.kube/config")
+    let attributes = try FileManager.default.attributesOfItem(
+      atPath: directory.path + "/.kube/config"
+    )
     #expect(attributes[.posixPermissions] as? Int == 0o600)
   }
 
   @Test(arguments: ["clusters: [", "- a list"])
   func aFileThatIsNoKubeconfigStaysAsItIs(content: String) throws {
-    let folder = try Scratch()
-    defer { folder.remove() }
-    try folder.write(content, to: "config")
-    let file = KubeconfigFile(environment: ["KUBECONFIG": "\(folder.path)/config"], state: "/state")
+    let directory = try Scratch()
+    defer { directory.remove() }
+    try directory.write(content, to: "config")
+    let file = KubeconfigFile(
+      environment: ["KUBECONFIG": "\(directory.path)/config"],
+      state: "/state"
+    )
     #expect(throws: Failure.self) { try file.add(Self.kubeconfig("a"), as: "new") }
-    #expect(try folder.text(of: "config") == content)
+    #expect(try directory.text(of: "config") == content)
   }
 }

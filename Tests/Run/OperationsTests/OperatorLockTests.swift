@@ -23,7 +23,7 @@ import Foundation
 /// The operators' lock on control planes that are directories, and what `status` learns about runs.
 @Suite(.needsLinux, .needsPackages) struct OperatorLockTests {
   /// Each pause counts as a minute, and takes no time.
-  private final class Haste: TimeSource {
+  private final class FastTime: TimeSource {
     private let pauses = Atomic(0)
     var now: Duration { .seconds(60 * pauses.load(ordering: .relaxed)) }
     func sleep(for duration: Duration) { pauses.add(1, ordering: .relaxed) }
@@ -48,7 +48,7 @@ import Foundation
   /// Runs `body` for a new operator, who has version 1; each letter is a control plane.
   private func with(
     _ names: String,
-    former: String = "",
+    previous: String = "",
     _ body: (ClusterSession) async throws -> Void
   ) async throws {
     let state = StateDirectory(
@@ -57,16 +57,16 @@ import Foundation
     )
     try state.create()
     try state.record(shared: SharedRecord(version: 1, digest: Digest(of: ""), key: Data()))
-    try state.record(knownHosts: Self.hosts(former).compactMap(KnownHost.init))
+    try state.record(knownHosts: Self.hosts(previous).compactMap(KnownHost.init))
     let release = KubernetesSpec(version: KubernetesVersion(1, 34, 3))
     func member(_ host: HostSpec) -> Fleet.Member {
-      let folder = "\(scratch.path)/\(host.name)"
+      let directory = "\(scratch.path)/\(host.name)"
       return Fleet.Member(
         spec: host,
-        transport: FolderHost(moved: ["/var/lib/kubewright"], folder: folder)
+        transport: DirectoryHost(moved: ["/var/lib/kubewright"], directory: directory)
       )
     }
-    try await Time.$source.withValue(Haste()) {
+    try await Time.$source.withValue(FastTime()) {
       try await ClusterSession.with(
         ClusterSpec(
           name: "c",
@@ -87,10 +87,10 @@ import Foundation
 
   private func locked(
     _ names: String,
-    former: String = "",
+    previous: String = "",
     _ body: (StateDirectory) async throws -> Void = { _ in }
   ) async throws {
-    try await with(names, former: former) { session in
+    try await with(names, previous: previous) { session in
       try await OperatorLock.with(session) { try await body(session.state) }
     }
   }
@@ -125,7 +125,7 @@ import Foundation
     async throws
   {
     for host in dead { try scratch.write("", to: "\(host)/down") }
-    let text = await error { try await locked(spec, former: dead) }
+    let text = await error { try await locked(spec, previous: dead) }
     #expect(runs ? text.isEmpty : text.contains("cannot lock the cluster without"), "\(text)")
   }
 
@@ -139,18 +139,18 @@ import Foundation
     async throws
   {
     try await locked("abc") { _ in
-      let text = await error { try await locked(spec, former: "abc") }
+      let text = await error { try await locked(spec, previous: "abc") }
       #expect(text.hasPrefix("another operator"))
     }
-    try await locked(spec, former: "abc")
+    try await locked(spec, previous: "abc")
   }
 
   @Test(.timeLimit(.minutes(5)), arguments: [false, true])
-  func `only a write waits for a former control plane`(writes: Bool) async throws {
+  func `only a write waits for a previous control plane`(writes: Bool) async throws {
     try await locked("a") { _ in
       try scratch.write("", to: "a/silent")
       let text = await error {
-        try await with("b", former: "a") { session in
+        try await with("b", previous: "a") { session in
           try await OperatorLock.with(session, readsFirst: true) {
             try await session.state.share()
             if writes { try scratch.remove("a/silent") }

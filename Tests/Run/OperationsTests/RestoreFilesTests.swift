@@ -51,7 +51,10 @@ import Foundation
     let key = try JSONEncoder().encode(EncryptedFile.Key(passphrase: Self.passphrase, work: 8))
     try state.record(shared: SharedRecord(version: 0, digest: Digest(of: ""), key: key))
     func member(_ host: HostSpec) -> Fleet.Member {
-      let shell = FolderHost(moved: ["/var/lib/kubewright"], folder: "\(scratch.path)/\(host.name)")
+      let shell = DirectoryHost(
+        moved: ["/var/lib/kubewright"],
+        directory: "\(scratch.path)/\(host.name)"
+      )
       return Fleet.Member(spec: host, transport: shell)
     }
     try await ClusterSession.with(
@@ -80,22 +83,22 @@ import Foundation
     try scratch.write(page + end, to: "a.db")
   }
 
-  private var folder: String { "\(scratch.path)/unpacked" }
+  private var directory: String { "\(scratch.path)/unpacked" }
 
   private func unpack(_ name: String, after change: String, needsData: Bool = true) async throws
     -> RestoreFiles.Kind
   {
     try await Command.run("sh", "-c", "cd \(Shell.quote(scratch.path)) && \(change)")
     return try await RestoreFiles("\(scratch.path)/\(name)")
-      .unpack(into: folder, passphrase: Self.passphrase, needsData: needsData)
+      .unpack(into: directory, passphrase: Self.passphrase, needsData: needsData)
   }
 
   @Test(arguments: [("a.db", ":"), ("a.state", ":"), ("a.db", "mv a.db b && ln -s b a.db")])
   func eitherFileBringsEverythingBack(name: String, change: String) async throws {
     #expect(try await unpack(name, after: change) == .pair)
-    _ = try RestoreInput(backup: name, unpackedIn: folder, kind: .pair)
+    _ = try RestoreInput(backup: name, unpackedIn: directory, kind: .pair)
     #expect(try scratch.text(of: "unpacked/cluster.yaml") == Self.spec)
-    _ = try SavedFiles(in: folder, besideSpec: "\(scratch.path)/new/c.yaml").bringBack()
+    _ = try SavedFiles(in: directory, besideSpec: "\(scratch.path)/new/c.yaml").bringBack()
     #expect(try scratch.text(of: "new/login") == "demo\n")
   }
 
@@ -107,10 +110,10 @@ import Foundation
 
   @Test(arguments: [("/mnt", nil), ("/srv", true)] as [(String, Bool?)])
   func onlyAChangedCommandIsTried(place: String, isTried: Bool?) async throws {
-    let former = Self.spec.replacing(", copyState: true", with: "")
-    let text = former.replacing("/mnt", with: place) + "\n# edited\n"
+    let previous = Self.spec.replacing(", copyState: true", with: "")
+    let text = previous.replacing("/mnt", with: place) + "\n# edited\n"
     let state = StateDirectory(besideSpec: "\(scratch.path)/old/c.yaml", cluster: "demo")
-    try state.update { $0.agreedSpec = former }
+    try state.update { $0.agreedSpec = previous }
     try await ClusterSession.with(
       try #require(SpecReader.read(text: text, file: "c.yaml").unchecked),
       text: text,
@@ -127,7 +130,7 @@ import Foundation
 
   @Test func theKeysNeedNoSnapshot() async throws {
     _ = try await unpack("a.state", after: "rm a.db", needsData: false)
-    #expect(StateDirectory(unpackedIn: folder).hasAuthorities)
+    #expect(StateDirectory(unpackedIn: directory).hasAuthorities)
   }
 
   @Test(arguments: [

@@ -35,7 +35,7 @@ import Foundation
       hosts: [{name: a, nodeIP: 192.0.2.1, roles: [etcd, control-plane, worker]}]
     """
 
-  @Test func missingFilesComeBackOnlyIntoTheSpecsFolder() throws {
+  @Test func missingFilesComeBackOnlyIntoTheSpecsDirectory() throws {
     let (backup, old, new) = (try Scratch(), try Scratch(), try Scratch())
     try backup.write(Self.spec, to: "cluster.yaml")
     for name in ["my/lost", "my/deep/lost", "my/edited", "outside", "my/word", "my/phrase"] {

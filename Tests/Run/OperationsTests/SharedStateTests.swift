@@ -53,7 +53,7 @@ import Foundation
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
     try scratch.write("", to: "\(person)/cluster.yaml")
-    let host = FolderHost(moved: ["/var/lib/kubewright"], folder: "\(scratch.path)/host")
+    let host = DirectoryHost(moved: ["/var/lib/kubewright"], directory: "\(scratch.path)/host")
     return try await ClusterSession.with(
       cluster,
       state: state(of: person),
@@ -169,7 +169,7 @@ import Foundation
   }
 
   @Test(.needsRoot)
-  func `root leaves a folder to its owner`() async throws {
+  func `root leaves a directory to its owner`() async throws {
     let alice = try await share()
     func ofRoot() async throws -> String {
       try await Command.run("find", alice.path, "!", "-uid", "4321").output

@@ -59,7 +59,7 @@ import Foundation
     StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "c")
   }
 
-  @Test(arguments: formats) func `a folder opens whole, and only a write changes it`(format: Int)
+  @Test(arguments: formats) func `a directory opens whole, and only a write changes it`(format: Int)
     throws
   {
     try with(format: format) { state, scratch in
@@ -79,10 +79,10 @@ import Foundation
     let scratch = try Scratch()
     defer { scratch.remove() }
     let state = reopened(scratch)
-    try await SecretDirectory.with(besideSpec: "\(scratch.path)/cluster.yaml") { folder in
+    try await SecretDirectory.with(besideSpec: "\(scratch.path)/cluster.yaml") { directory in
       try await ClusterBackup(Self.fixture("backup.age", of: format))
-        .unpack(into: folder, passphrase: Self.passphrase)
-      try ClusterBackup.bringKeys(from: folder, to: state, for: [])
+        .unpack(into: directory, passphrase: Self.passphrase)
+      try ClusterBackup.bringKeys(from: directory, to: state, for: [])
     }
     #expect(state.hasAuthorities)
     Self.expectWhole(try state.read(), hosts: [])
@@ -109,12 +109,12 @@ import Foundation
   /// The migration writes these files in this order, and then deletes the others.
   @Test(arguments: 0...3) func `an interrupted migration loses nothing`(written: Int) throws {
     try with(format: 0) { state, scratch in
-      let former = try files(of: state)
+      let previous = try files(of: state)
       let record = try state.read()
       try state.update { _ in }
       let migrated = try files(of: state)
       try scratch.remove(".kubewright/c/state.json")
-      for (name, bytes) in former { try state.write(Array(bytes), to: name) }
+      for (name, bytes) in previous { try state.write(Array(bytes), to: name) }
       for name in ["state.json", "hosts.json", "pod-subnets.json"].prefix(written) {
         try state.write(Array(try #require(migrated[name])), to: name)
       }
@@ -124,7 +124,7 @@ import Foundation
     }
   }
 
-  @Test func `what a former program writes after an interrupted migration counts`() throws {
+  @Test func `what a previous binary writes after an interrupted migration counts`() throws {
     try with(format: 0) { state, scratch in
       let newer = try Data(contentsOf: URL(filePath: Self.fixture("folder/state.json", of: 1)))
       try state.write(Array(newer), to: "state.json")

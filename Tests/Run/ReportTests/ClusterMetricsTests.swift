@@ -21,9 +21,9 @@ struct ClusterMetricsTests {
       ReleaseStatus(KubernetesVersion(1, 99, 0), newestPatch: KubernetesVersion(1, 99, 1))
     )
     metrics.add(changes: nil)
-    for (time, keys) in [(nil, .onlyHere), (70, .notHere)] as [(Int64?, Safety.Keys)] {
+    for (time, keys) in [(nil, .onlyHere), (70, .notHere)] as [(Int64?, RecoveryReadiness.Keys)] {
       metrics.add(
-        safety: Safety(
+        safety: RecoveryReadiness(
           [],
           hasCopyCommand: false,
           backupTime: time,

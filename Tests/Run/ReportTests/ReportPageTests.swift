@@ -66,7 +66,7 @@ import Testing
 
   @Test func aMissingBackupIsNoProblem() {
     var report = report()
-    report.hosts[0].safety = Safety(
+    report.hosts[0].safety = RecoveryReadiness(
       [],
       hasCopyCommand: false,
       backupTime: nil,

@@ -60,7 +60,7 @@ import Values
     #expect(try rule(number).apply(to: CISHost(output)).passes == passes)
   }
 
-  @Test func aSilentHostAndAStoppedProgramNeverPass() {
+  @Test func anUnresponsiveHostAndAStoppedComponentNeverPass() {
     let cluster = ClusterSpec(
       name: "demo",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),

@@ -53,7 +53,7 @@ import Values
   private func run(_ client: ClientScript) async throws -> PodReport {
     let scratch = try Scratch()
     defer { scratch.remove() }
-    let server = ClientScript.server(on: "b", folder: "\(scratch.path)/www")
+    let server = ClientScript.server(on: "b", directory: "\(scratch.path)/www")
     let result = try await Command.run(
       ["unshare", "--net", "--mount", "--pid", "--fork", "sh", "-ec"] + [
         """

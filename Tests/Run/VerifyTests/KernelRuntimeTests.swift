@@ -7,18 +7,18 @@ import Testing
 /// Tests the labs' runtime for sandboxed pods, without starting a machine.
 @Suite(.needsLinux, .needsPackages) struct KernelRuntimeTests {
   private let scratch: Scratch
-  private let program: String
+  private let script: String
 
   init() throws {
     scratch = try Scratch()
     let root = #filePath.split(separator: "/").dropLast(3).joined(separator: "/")
-    program = "/\(root)/Fixtures/kernel-runtime"
+    script = "/\(root)/Fixtures/kernel-runtime"
   }
 
   private func run(_ words: String...) async throws -> Command.Result {
     try scratch.write("#!/bin/sh\necho \"runc $*\"\n", to: "bin/runc", mode: 0o755)
     return try await Command.run(
-      ["env", "PATH=\(scratch.path)/bin:/usr/bin:/bin", "/usr/bin/python3", program] + words
+      ["env", "PATH=\(scratch.path)/bin:/usr/bin:/bin", "/usr/bin/python3", script] + words
     )
   }
 
@@ -79,7 +79,7 @@ import Testing
       "/usr/bin/python3",
       "-c",
       unpack,
-      program,
+      script,
       bundle
     )
     #expect(made.exitCode == 0, "\(made.error)")

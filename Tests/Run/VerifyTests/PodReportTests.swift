@@ -5,7 +5,7 @@ import Testing
 @testable import Verify
 
 @Suite struct PodReportTests {
-  private let questions: [PodReport.Question] = [
+  private let questions: [PodReport.Query] = [
     .pod(node: "a"), .pod(node: "b"), .dial, .etcd(host: "a"), .service,
   ]
 

@@ -29,7 +29,7 @@ import Values
     #expect(Self.allowed(many)?.count == 100)
   }
 
-  private static let former = "registry.k8s.io/e2e-test-images/busybox:1.29-4"
+  private static let previous = "registry.k8s.io/e2e-test-images/busybox:1.29-4"
 
   /// `loaded` is what the host's runtime has, if it answers; `listed` is what its node reports.
   @Test(
@@ -37,8 +37,8 @@ import Values
       ([ShellImage.delivered], [], ShellImage.delivered),
       ([], [ShellImage.delivered], ShellImage.published),
       (nil, ["other", ShellImage.delivered], ShellImage.delivered),
-      (nil, [], ShellImage.published), ([former], [], former),
-      ([former, ShellImage.published], [], ShellImage.published),
+      (nil, [], ShellImage.published), ([previous], [], previous),
+      ([previous, ShellImage.published], [], ShellImage.published),
     ] as [(Set<String>?, [String], String)]
   )
   func eachNodeUsesAnImageThatItHas(_ loaded: Set<String>?, _ listed: [String], _ image: String) {

@@ -7,7 +7,7 @@ import Values
 package actor PoolPlay {
   let world: World
   private(set) var commands: PoolCommands
-  private var service: (task: Task<Void, Never>, fuse: Fuse)?
+  private var service: (task: Task<Void, Never>, fuse: CrashInjector)?
   private var runningCommands = 0
   /// The token in the launch template.
   private var token = ""
@@ -16,7 +16,7 @@ package actor PoolPlay {
 
   /// The cluster has the control planes `servers`, and the listed worker `d`.
   init?(servers: [String], directory: String) {
-    var play = Play(folder: directory)
+    var play = SequenceRunner(directory: directory)
     for name in servers { play.roles[name] = [.etcd, .controlPlane] }
     play.roles["d"] = [.worker]
     guard var spec = play.cluster else { return nil }
@@ -66,7 +66,7 @@ package actor PoolPlay {
   private func wait(_ seconds: Int) async {
     for elapsed in stride(from: 0, to: seconds, by: 5) {
       await world.runTimers()
-      try? await Lane.current?.sleep(exactly: .seconds(min(5, seconds - elapsed)))
+      try? await SerialScheduler.current?.sleep(exactly: .seconds(min(5, seconds - elapsed)))
       await world.check(members: commands.cluster.members)
       guard service?.fuse.isBlown == true else { continue }
       kills += 1
@@ -77,9 +77,9 @@ package actor PoolPlay {
 
   private func startService(killedBefore effect: Int? = nil) async {
     await stopService()
-    let fuse = Fuse(killsBefore: effect)
-    let task = Task(executorPreference: Lane.current) { [commands] in
-      _ = await Fuse.$current.withValue(fuse) { await commands.maintain(once: false) }
+    let fuse = CrashInjector(killsBefore: effect)
+    let task = Task(executorPreference: SerialScheduler.current) { [commands] in
+      _ = await CrashInjector.$current.withValue(fuse) { await commands.maintain(once: false) }
     }
     service = (task, fuse)
   }
@@ -126,7 +126,7 @@ package actor PoolPlay {
     -> Task<Value, Never>
   {
     runningCommands += 1
-    return Task(executorPreference: Lane.current) {
+    return Task(executorPreference: SerialScheduler.current) {
       let value = await command(self.commands)
       await self.endCommand()
       return value

@@ -13,7 +13,7 @@ extension Simulation {
     _ story: @escaping @Sendable (PoolPlay) async -> Void
   ) async -> Result {
     await $keepsRecordsInMemory.withValue(true) {
-      await inScratch(on: Lane(shortestSleep: pace, start: .now())) { directory in
+      await inScratch(on: SerialScheduler(shortestSleep: pace, start: .now())) { directory in
         guard let play = PoolPlay(servers: servers, directory: directory) else {
           return Result(violations: [Violation(invariant: .finishes, detail: "no control plane")])
         }

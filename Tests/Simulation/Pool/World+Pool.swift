@@ -168,7 +168,7 @@ extension World {
     }
     guard let name = hosts.first(where: { $1.address == address && isReachable($0) })?.key else {
       // Linux gives up after three ARP requests.
-      try await Lane.current?.sleep(exactly: .seconds(3))
+      try await SerialScheduler.current?.sleep(exactly: .seconds(3))
       throw failure("ssh: connect to host \(address) port 22: No route to host")
     }
     if let key = spec.ssh?.hostKey, key != SimulatedPool.hostKey(of: name) {

@@ -35,7 +35,7 @@ extension World {
     }
   }
 
-  func checkPool(after happening: Happening) {
+  func checkPool(after happening: RecordedEffect) {
     switch happening {
     case .wrote(let title) where title.hasPrefix("node/"):
       let used = subnets.values.filter { !$0.isEmpty }
@@ -119,9 +119,9 @@ extension World {
     }
     if let name = names.first(where: { subnets[$0] == "" }) { return "\(name) has no pod subnet" }
     if let name = closedNodes.first { return "\(name) is cordoned" }
-    let binding = objects[WorkerRights.bindingPath(WorkerRights.bindingNames[0])]
+    let binding = objects[WorkerRBAC.bindingPath(WorkerRBAC.bindingNames[0])]
     let users = (binding?["subjects"]?.array ?? []).compactMap { $0["name"]?.string }.sorted()
-    if users != names.map(WorkerRights.user) { return "\(users) have the rights of \(names)" }
+    if users != names.map(WorkerRBAC.user) { return "\(users) have the rights of \(names)" }
     let wanted = workers.map { "\(subnets[$0.name] ?? "") \($0.nodeIP)" }.sorted()
     // Control planes have a pod subnet, but no node.
     let servers = cluster.hosts(with: .controlPlane).map { " \($0.nodeIP)" }

@@ -12,7 +12,7 @@ package struct Redactor: Sendable {
 
   package func redact(_ text: String) -> String {
     let bytes = Array(text.utf8)
-    let ranges = known.ranges(in: bytes) + SecretShapes.ranges(in: bytes)
+    let ranges = known.ranges(in: bytes) + SecretPatterns.ranges(in: bytes)
     var kept: [UInt8] = []
     var end = 0
     for range in ranges.sorted(by: { $0.lowerBound < $1.lowerBound }) {
@@ -28,10 +28,10 @@ package struct Redactor: Sendable {
   package static func findsCredential(in file: [UInt8]) -> Bool {
     !file.contains(0)
       && file.split(separator: 0x0A).contains { line in
-        line.first { $0 > 0x20 } != UInt8(ascii: "#") && SecretShapes.hasCredential(Array(line))
+        line.first { $0 > 0x20 } != UInt8(ascii: "#") && SecretPatterns.hasCredential(Array(line))
       }
   }
 
   /// Whether the value of a field or a variable is a secret, as that of `DB_PASSWORD` is.
-  package static func namesSecret(_ name: String) -> Bool { SecretShapes.namesSecret(name) }
+  package static func namesSecret(_ name: String) -> Bool { SecretPatterns.namesSecret(name) }
 }

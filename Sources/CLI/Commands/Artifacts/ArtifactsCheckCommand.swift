@@ -43,7 +43,7 @@ struct ArtifactsCheckCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     let results: [Availability]
     if all {
-      results = try await ArtifactCheck(ArtifactStore(cache: cacheFolder() + "/artifacts"))
+      results = try await ArtifactCheck(ArtifactStore(cache: cacheDirectory() + "/artifacts"))
         .catalog(for: arch.isEmpty ? Catalog.publishedArchitectures : arch)
     } else {
       results = try await arguments.spec.session(console, addresses: .unneeded) { session in

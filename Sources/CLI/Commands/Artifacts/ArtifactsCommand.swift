@@ -68,7 +68,7 @@ struct ArtifactOptions: ParsableArguments {
 }
 
 private func store() -> ArtifactStore {
-  ArtifactStore(cache: cacheFolder() + "/artifacts")
+  ArtifactStore(cache: cacheDirectory() + "/artifacts")
 }
 
 /// Returns the newest Kubernetes release that this machine can download or build.
@@ -156,7 +156,7 @@ struct ArtifactsFetchCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     let request = try options.request()
     let sources: [ArtifactSource] =
-      folder.map { [.folder($0)] } ?? mirror.map { [.mirror($0)] } ?? [.published]
+      folder.map { [.directory($0)] } ?? mirror.map { [.mirror($0)] } ?? [.published]
     let events = console.artifactEvents
     let stored = try await store().ensure(request, sources: sources, progress: events)
     try await store().confirm(stored, request, sources: sources, progress: events)

@@ -54,7 +54,7 @@ struct AdoptCommand: ConsoleCommand {
       fleet: fleet,
       events: { await progress.show($0) }
     )
-    let found: (spec: ClusterSpec, settings: Takeover)
+    let found: (spec: ClusterSpec, settings: ClusterAdoption)
     do {
       found = try await operation.run()
     } catch {

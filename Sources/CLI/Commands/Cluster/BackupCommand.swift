@@ -49,12 +49,12 @@ struct BackupCommand: ConsoleCommand {
   func validate() throws {
     guard let keep else { return }
     guard keep > 0 else { throw ValidationError("--keep must be at least 1") }
-    guard output == nil || isFolder else {
+    guard output == nil || isDirectory else {
       throw ValidationError("--keep needs a directory that exists as --output")
     }
   }
 
-  private var isFolder: Bool { output.flatMap { PathKind(at: $0) } == .folder }
+  private var isDirectory: Bool { output.flatMap { PathKind(at: $0) } == .directory }
 
   /// Returns the backups of a cluster that exceed the retention count, never `newest`.
   ///
@@ -75,15 +75,15 @@ struct BackupCommand: ConsoleCommand {
     try await spec.session(console, needsRelease: false, addresses: .available, onlyReads: true) {
       session in
       let name = "\(session.cluster.name)-\(Timestamp.now().basic).backup"
-      let path = output.map { isFolder ? "\($0)/\(name)" : $0 } ?? name
+      let path = output.map { isDirectory ? "\($0)/\(name)" : $0 } ?? name
       try await BackupOperation(session, spec: spec.path).run(to: path, passphrase: passphrase.new)
       await console.out(path)
       guard let keep else { return }
-      let folder = output ?? "."
-      let files = try FileManager.default.contentsOfDirectory(atPath: folder)
+      let directory = output ?? "."
+      let files = try FileManager.default.contentsOfDirectory(atPath: directory)
       for file in Self.surplus(among: files, of: session.cluster.name, newest: name, keep: keep) {
-        try FileManager.default.removeItem(atPath: "\(folder)/\(file)")
-        await console.say("deleted \(folder)/\(file)")
+        try FileManager.default.removeItem(atPath: "\(directory)/\(file)")
+        await console.say("deleted \(directory)/\(file)")
       }
     }
   }

@@ -137,7 +137,7 @@ struct InitCommand: ConsoleCommand {
   private func newestVersion(_ console: Console) async throws -> KubernetesVersion {
     let known: KubernetesVersion = try version()
     guard release == nil else { return known }
-    let newest: KubernetesVersion? = await ArtifactStore(cache: cacheFolder() + "/artifacts")
+    let newest: KubernetesVersion? = await ArtifactStore(cache: cacheDirectory() + "/artifacts")
       .announcedPatch(after: known, sources: [.published], within: .seconds(5))
     if let newest { return max(known, newest) }
     await console.say(

@@ -47,7 +47,7 @@ struct RebootCommand: ConsoleCommand {
         request,
         timeout: spec.healthLimit
       )
-      let left: LeftOut = try await operation.run { plan in
+      let left: RunLeftovers = try await operation.run { plan in
         for warning in plan.warnings { await console.say("warning: \(warning)") }
         let steps = StepText.lines(plan.steps, isComplete: true)
         guard !steps.isEmpty else {

@@ -100,17 +100,17 @@ struct RestoreCommand: ConsoleCommand {
   }
 
   func run(_ console: Console) async throws {
-    guard !undo else { return try await bringFormerData(console) }
+    guard !undo else { return try await bringPreviousData(console) }
     guard let backup else {
       return try await restore(RestoreInput(host: from ?? "", snapshot: snapshot), console)
     }
     let files = try RestoreFiles(backup)
     let secret = try passphrase.existing()
-    try await SecretDirectory.with(besideSpec: spec.path) { folder in
-      let kind = try await files.unpack(into: folder, passphrase: secret, needsData: !keysOnly)
+    try await SecretDirectory.with(besideSpec: spec.path) { directory in
+      let kind = try await files.unpack(into: directory, passphrase: secret, needsData: !keysOnly)
       func restoreBackup() async throws {
-        let input = try RestoreInput(backup: backup, unpackedIn: folder, kind: kind)
-        try await restore(input, in: folder, sharingWith: kind == .pair ? secret : nil, console)
+        let input = try RestoreInput(backup: backup, unpackedIn: directory, kind: kind)
+        try await restore(input, in: directory, sharingWith: kind == .pair ? secret : nil, console)
       }
       if dryRun, access(spec.path, F_OK) != 0 {
         throw Failure(
@@ -120,11 +120,11 @@ struct RestoreCommand: ConsoleCommand {
         )
       }
       guard !dryRun else { return try await restoreBackup() }
-      let saved = SavedFiles(in: folder, besideSpec: spec.path)
+      let saved = SavedFiles(in: directory, besideSpec: spec.path)
       for line in try saved.bringBack() { await console.say(line) }
       guard access(spec.path, F_OK) == 0 else {
         try Checkout(ofSpec: spec.path).ignoreSecrets()
-        try FileManager.default.copyItem(atPath: "\(folder)/cluster.yaml", toPath: spec.path)
+        try FileManager.default.copyItem(atPath: "\(directory)/cluster.yaml", toPath: spec.path)
         await console.say(
           "\(spec.path) was restored from the backup. The cluster is not restored yet. If the "
             + "hosts have other addresses now, edit them and controlPlane.endpoint. Then run the "
@@ -136,7 +136,7 @@ struct RestoreCommand: ConsoleCommand {
       try await spec.session(console, needsRelease: false, addresses: .unneeded) { session in
         try await session.state.locked {
           try ClusterBackup.bringKeys(
-            from: folder,
+            from: directory,
             to: session.state,
             for: session.cluster.hosts,
             keepsMachines: true
@@ -151,11 +151,11 @@ struct RestoreCommand: ConsoleCommand {
   /// hosts include the credentials.
   private func restore(
     _ input: RestoreInput,
-    in folder: String? = nil,
+    in directory: String? = nil,
     sharingWith secret: Sensitive? = nil,
     _ console: Console
   ) async throws {
-    try await spec.session(console, addresses: .restoring(backup: folder)) { session in
+    try await spec.session(console, addresses: .restoring(backup: directory)) { session in
       let operation = RestoreOperation(
         session.tolerating(tolerated.names),
         from: input,
@@ -167,9 +167,9 @@ struct RestoreCommand: ConsoleCommand {
       }
       guard dryRun else {
         let outcome = try await operation.run { try await console.agrees(to: $0, yes) }
-        if case .applied = outcome, let secret, let folder, try session.state.shared() == nil {
+        if case .applied = outcome, let secret, let directory, try session.state.shared() == nil {
           // An error would make people repeat a restore that has succeeded.
-          do { try await SharedState(session).resume(from: folder, passphrase: secret) } catch {
+          do { try await SharedState(session).resume(from: directory, passphrase: secret) } catch {
             await console.say("warning: you still need to run `kubewright state share`: \(error)")
           }
         }
@@ -181,7 +181,7 @@ struct RestoreCommand: ConsoleCommand {
     }
   }
 
-  private func bringFormerData(_ console: Console) async throws {
+  private func bringPreviousData(_ console: Console) async throws {
     try await spec.session(console, addresses: .restoring(backup: nil)) { session in
       try await UndoOperation(session, timeout: spec.healthLimit).run { steps in
         for line in StepText.lines(steps) { await console.say(line) }

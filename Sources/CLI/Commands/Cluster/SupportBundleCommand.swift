@@ -36,9 +36,13 @@ struct SupportBundleCommand: ConsoleCommand {
   var noVerify = false
 
   func run(_ console: Console) async throws {
-    let folder = URL(filePath: output ?? "file").deletingLastPathComponent().path
-    guard FileManager.default.isWritableFile(atPath: folder) else {
-      throw Failure(.state, "cannot write to \(folder)", remedy: "name another file with -o FILE")
+    let directory = URL(filePath: output ?? "file").deletingLastPathComponent().path
+    guard FileManager.default.isWritableFile(atPath: directory) else {
+      throw Failure(
+        .state,
+        "cannot write to \(directory)",
+        remedy: "name another file with -o FILE"
+      )
     }
     var hasSession = false
     do {
@@ -59,7 +63,7 @@ struct SupportBundleCommand: ConsoleCommand {
     let path = output ?? bundle.fileName
     let gaps = try await bundle.write(
       to: path,
-      program: KubewrightCommand.configuration.version,
+      binary: KubewrightCommand.configuration.version,
       logs: logs.range(or: 2000),
       verifies: !noVerify
     )

@@ -133,7 +133,7 @@ extension ApplyOperation.Outcome {
     async throws
   {
     let report: CheckReport
-    let leftOut: LeftOut
+    let leftOut: RunLeftovers
     switch self {
     case .declined: throw Declined()
     case .unchanged(var plan, let checks, let left):
@@ -169,7 +169,7 @@ extension ApplyOperation.Outcome {
   }
 }
 
-extension LeftOut {
+extension RunLeftovers {
   func show(_ console: Console) async {
     for (title, items) in [("left out:", reasons), ("left over:", leftovers.map(\.description))]
     where !items.isEmpty {

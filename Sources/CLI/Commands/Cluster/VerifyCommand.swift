@@ -43,7 +43,7 @@ struct VerifyCommand: ConsoleCommand {
       let blocks: [String] = checks.map { check in
         let verdict: String = check.verdict == .pass ? "pass" : check.verdict.rawValue.uppercased()
         let details: [String?] = [
-          "\(ShortList.of(check.hosts)): \(check.seen)",
+          "\(NameList.of(check.hosts)): \(check.seen)",
           check.exception.map { "on purpose: \($0)" },
           check.verdict == .fail ? "fix: \(check.fix)" : nil,
         ]

@@ -19,7 +19,7 @@ enum Completions {
       guard let spec = spec(at: line.spec),
         let host = spec.hosts.first(where: { line.values.contains($0.name) })
       else { return [] }
-      return spec.services(on: host).map(\.program)
+      return spec.services(on: host).map(\.binary)
     }
   }
 
@@ -36,12 +36,14 @@ enum Completions {
     }
   }
 
-  private static func offering(_ names: @escaping @Sendable (TypedLine, String) -> [String])
+  private static func offering(
+    _ names: @escaping @Sendable (PartialCommandLine, String) -> [String]
+  )
     -> CompletionKind
   {
     .custom { (words: [String], index: Int, _: String) -> [String] in
       // The parser's prefix comes from the last word, even if the cursor is in an earlier word.
-      names(TypedLine(words, at: index), words.indices.contains(index) ? words[index] : "")
+      names(PartialCommandLine(words, at: index), words.indices.contains(index) ? words[index] : "")
     }
   }
 
@@ -55,7 +57,7 @@ enum Completions {
     return level.count == 1 ? all.filter { depth($0) <= depth(prefix) + 1 } : level
   }
 
-  private static func hostNames(_ line: TypedLine) -> [String] {
+  private static func hostNames(_ line: PartialCommandLine) -> [String] {
     spec(at: line.spec)?.hosts.map(\.name) ?? []
   }
 

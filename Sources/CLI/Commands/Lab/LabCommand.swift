@@ -60,12 +60,12 @@ struct TopologyOptions: ParsableArguments {
 
   func lab(_ console: Console, notes: Bool = false) async throws -> LabContext {
     let topology = try await read(console, notes: notes)
-    let folder = file.lastIndex(of: "/").map { String(file[..<$0]) } ?? "."
+    let directory = file.lastIndex(of: "/").map { String(file[..<$0]) } ?? "."
     return LabContext(
       topology: topology,
-      directory: "\(folder)/.kubewright/lab/\(topology.name)",
-      cache: cacheFolder(),
-      workspace: folder,
+      directory: "\(directory)/.kubewright/lab/\(topology.name)",
+      cache: cacheDirectory(),
+      workspace: directory,
       progress: { event in
         switch event {
         case .began(let host, let what):

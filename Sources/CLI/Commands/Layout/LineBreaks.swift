@@ -5,7 +5,7 @@
 /// Text for an unknown width (`columns` is nil) stays as it is.
 enum LineBreaks {
   /// The commands that remedies name without backticks.
-  private static let programs: Set<String> = [
+  private static let binaries: Set<String> = [
     "kubewright", "kubectl", "journalctl", "systemctl", "ssh-keygen", "ssh-keyscan", "aws", "sudo",
     "chmod",
   ]
@@ -86,7 +86,7 @@ enum LineBreaks {
       let before: String = parts.last ?? ":"
       let isAnnounced: Bool = before.hasSuffix(":") || [" run", " with"].contains(before)
       let name: String = String(part.drop { $0 == " " || $0 == "(" })
-      if isEnclosed || isAnnounced, before != "Usage:", programs.contains(name) {
+      if isEnclosed || isAnnounced, before != "Usage:", binaries.contains(name) {
         while !(isEnclosed && part.contains(")")), let next = rest.popFirst() { part += next }
       }
       parts.append(part)

@@ -76,7 +76,7 @@ actor Console {
   }
 
   /// Replaces the status line; without a terminal, it appears only after a long silence.
-  func status(_ text: String, _ meter: Meter? = nil) {
+  func status(_ text: String, _ meter: ProgressMeter? = nil) {
     guard live else { return continues(text + (meter.map { ": \($0.text)" } ?? "")) }
     clear()
     statusLine = StatusLine(text: text, meter: meter)

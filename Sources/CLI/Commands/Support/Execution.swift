@@ -73,12 +73,12 @@ func execute<Result: Sendable>(
       await console.say(interrupted)
       throw ExitCode(130)
     }
-    let found = error as? Diagnosed ?? Diagnosed(error: error, findings: [])
+    let found = error as? DiagnosedError ?? DiagnosedError(error: error, findings: [])
     let incomplete: Incomplete? = found.error as? Incomplete
     if !(found.error is ChecksFailed), incomplete == nil {
       await console.say("error: \(found.error)")
     }
-    if error is Diagnosed { await console.say(found.text) }
+    if error is DiagnosedError { await console.say(found.text) }
     let result: String =
       incomplete.map { "\($0.achieved), but the problems above remain" } ?? "failed"
     await end(result, isGood: false, cause: found.cause)

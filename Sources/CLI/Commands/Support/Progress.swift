@@ -22,7 +22,7 @@ actor Progress {
   private var steps = StepProgress()
   /// When each transfer or build began.
   private var begins: [String: ContinuousClock.Instant] = [:]
-  private var wait = Wait()
+  private var wait = WaitStatus()
 
   init(console: Console) {
     self.console = console
@@ -42,9 +42,9 @@ actor Progress {
       done = [:]
       self.steps = StepProgress(total: steps)
       begins = [:]
-      wait = Wait()
+      wait = WaitStatus()
       await console.log(
-        "stage \(stage.rawValue)" + (hosts.isEmpty ? "" : ": \(ShortList.of(hosts))")
+        "stage \(stage.rawValue)" + (hosts.isEmpty ? "" : ": \(NameList.of(hosts))")
       )
     case .turnBegan(let turn): await console.log("  \(turn)")
     case .removalBegan(let steps):
@@ -75,11 +75,11 @@ actor Progress {
       await console.log("  \(host): \(step) FAILED: \(message)")
     case .waiting(let what, let detail):
       await console.status(wait.status(what, reason: detail, at: .now))
-    case .gatePassed(let name):
+    case .healthCheckPassed(let name):
       let steps = done.values.reduce(0, +)
       // The next health check may have no steps of its own.
       done = [:]
-      wait = Wait()
+      wait = WaitStatus()
       await console.log("  \(name): healthy" + (steps > 0 ? ", \(counted(steps, "step"))" : ""))
     case .note(let text):
       await console.log(text)
@@ -87,10 +87,10 @@ actor Progress {
     if let text = steps.text { await console.status(text, steps.meter) }
   }
 
-  private func meter(_ work: String, _ done: Int, of total: Int) -> Meter {
+  private func meter(_ work: String, _ done: Int, of total: Int) -> ProgressMeter {
     let begin = begins[work] ?? .now
     begins[work] = begin
-    return Meter(done: done, total: total, elapsed: .now - begin)
+    return ProgressMeter(done: done, total: total, elapsed: .now - begin)
   }
 
   func show(_ event: ArtifactEvent) async {

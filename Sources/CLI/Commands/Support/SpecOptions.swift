@@ -187,7 +187,7 @@ struct SpecOptions: ParsableArguments {
       spec,
       text: text,
       state: StateDirectory(besideSpec: path, cluster: spec.name),
-      artifacts: ArtifactStore(cache: cacheFolder() + "/artifacts", own: ownProgram()),
+      artifacts: ArtifactStore(cache: cacheDirectory() + "/artifacts", own: ownBinary()),
       needsRelease: needsRelease,
       addresses: addresses,
       minimumTimeout: minimumTimeout,
@@ -255,7 +255,7 @@ struct SpecArguments: ParsableArguments {
 }
 
 /// The directory for binaries and root file systems: `${XDG_CACHE_HOME:-~/.cache}/kubewright`.
-func cacheFolder() -> String {
+func cacheDirectory() -> String {
   let environment = ProcessInfo.processInfo.environment
   if let cache = environment["XDG_CACHE_HOME"], cache.hasPrefix("/") {
     return cache + "/kubewright"
@@ -264,7 +264,7 @@ func cacheFolder() -> String {
 }
 
 /// The path of the running binary; nil on macOS, whose binaries hosts cannot run.
-private func ownProgram() -> String? {
+private func ownBinary() -> String? {
   try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
 }
 

@@ -28,11 +28,13 @@ struct StepProgress: Sendable {
   /// `a, b: installing iptables (apt); c: starting unit:etcd.service`; nil if no step runs.
   var text: String? {
     let groups = Dictionary(grouping: running.sorted { $0.key < $1.key }, by: \.value)
-      .map { "\(ShortList.of($0.value.map(\.key))): \($0.key)" }.sorted()
+      .map { "\(NameList.of($0.value.map(\.key))): \($0.key)" }.sorted()
     guard !groups.isEmpty else { return nil }
     return groups.prefix(Self.mostActivities).joined(separator: "; ")
       + (groups.count > Self.mostActivities ? "; …" : "")
   }
 
-  var meter: Meter? { total > 0 ? Meter(done: done, total: max(total, done), unit: "steps") : nil }
+  var meter: ProgressMeter? {
+    total > 0 ? ProgressMeter(done: done, total: max(total, done), unit: "steps") : nil
+  }
 }

@@ -40,7 +40,7 @@ enum Terminal {
 /// It must not wrap: only one line can be erased.
 struct StatusLine {
   let text: String
-  var meter: Meter?
+  var meter: ProgressMeter?
   var updated = ContinuousClock.now
 
   /// Returns the line without its estimate if the work has stopped reporting progress.

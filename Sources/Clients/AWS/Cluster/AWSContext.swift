@@ -45,7 +45,7 @@ package struct AWSContext: Sendable {
     let settings = try ProxySettings(environment: environment)
     let configuration = try SharedConfiguration(
       profile: options.profile,
-      system: SystemAccess(environment: environment, exchange: NoExchange())
+      system: SystemAccess(environment: environment, exchange: OfflineExchange())
     )
     let trust = NetworkExchange.trust(environment: configuration.settings(over: environment))
     return try await NetworkExchange.with(
@@ -92,7 +92,7 @@ package struct AWSContext: Sendable {
 
   /// Returns the region and its source.
   /// - Throws: `Failure` (`invalidInput`, `preflight`).
-  package func region() async throws -> Found<Region> {
+  package func region() async throws -> SourcedValue<Region> {
     try await Self.region(
       options.region,
       system: system,
@@ -106,7 +106,7 @@ package struct AWSContext: Sendable {
     system: SystemAccess,
     configuration: SharedConfiguration,
     metadata: InstanceMetadata
-  ) async throws -> Found<Region> {
+  ) async throws -> SourcedValue<Region> {
     let said: [(String?, String)] = [
       (option, "given"),
       (system.variable("AWS_REGION"), "AWS_REGION"),
@@ -121,17 +121,17 @@ package struct AWSContext: Sendable {
           remedy: "use a name such as us-west-2; us-west-2a is an availability zone"
         )
       }
-      return Found(region, source)
+      return SourcedValue(region, source)
     }
     do {
-      let folder = "/latest/meta-data/placement"
-      if let region = try await metadata.text("\(folder)/region").flatMap({ Region($0) }) {
-        return Found(region, "instance metadata (placement/region)")
+      let directory = "/latest/meta-data/placement"
+      if let region = try await metadata.text("\(directory)/region").flatMap({ Region($0) }) {
+        return SourcedValue(region, "instance metadata (placement/region)")
       }
-      if let zone = try await metadata.text("\(folder)/availability-zone"),
+      if let zone = try await metadata.text("\(directory)/availability-zone"),
         let region = Region(ofZone: zone)
       {
-        return Found(region, "the availability zone \(zone)")
+        return SourcedValue(region, "the availability zone \(zone)")
       }
     } catch let failure as Failure where [.unreachable, .preflight].contains(failure.kind) {
       throw Failure(

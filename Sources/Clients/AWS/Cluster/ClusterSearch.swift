@@ -115,7 +115,7 @@ struct ClusterSearch {
   private func clusterOfTag(
     _ region: Region,
     _ instance: InstanceFacts?
-  ) async throws -> Found<String> {
+  ) async throws -> SourcedValue<String> {
     guard let instance else {
       let names = (try? await context.eks(region).clusters()) ?? []
       throw Failure(
@@ -137,7 +137,7 @@ struct ClusterSearch {
         remedy: "name the cluster, or give the instance one tag: kubernetes.io/cluster/NAME=owned"
       )
     }
-    return Found(name, "the instance's tags (ec2:DescribeInstances)")
+    return SourcedValue(name, "the instance's tags (ec2:DescribeInstances)")
   }
 
   private func missing(_ name: String, _ region: Region, _ error: ServiceError) async -> Failure {
@@ -195,7 +195,7 @@ struct ClusterSearch {
 }
 
 /// A value and its source.
-package struct Found<Value: Sendable & Equatable>: Sendable, Equatable {
+package struct SourcedValue<Value: Sendable & Equatable>: Sendable, Equatable {
   package let value: Value
   package let source: String
 

@@ -102,14 +102,14 @@ extension CredentialChain {
   /// Asks instance metadata for the credentials of the instance's role.
   func instanceRole() async throws -> Outcome {
     if let reason = metadata.disabled { return .absent(reason) }
-    let folder = "/latest/meta-data/iam/security-credentials/"
+    let directory = "/latest/meta-data/iam/security-credentials/"
     do {
-      guard let list = try await metadata.text(folder, multiline: true),
+      guard let list = try await metadata.text(directory, multiline: true),
         let role = list.split(whereSeparator: \.isNewline).first
       else { return .absent("the instance has no role (instance profile)") }
       let origin = "the instance's role \(role)"
       let name = URIEncoding.encode(String(role))
-      guard let bytes = try await metadata.bytes(folder + name) else {
+      guard let bytes = try await metadata.bytes(directory + name) else {
         return .absent("the role \(role) no longer exists")
       }
       return .found(try Self.decode(bytes, origin: origin))

@@ -23,12 +23,12 @@ extension CredentialChain {
       return found
     }
     if keys["sso_account_id"] != nil || keys["sso_role_name"] != nil {
-      throw SignIn(way: .identityCenter, profile: name)
+      throw SignIn(method: .identityCenter, profile: name)
     }
     if let found = try Self.keys(in: configuration.inCredentialsFile[name], origin: origin) {
       return found
     }
-    if keys["login_session"] != nil { throw SignIn(way: .console, profile: name) }
+    if keys["login_session"] != nil { throw SignIn(method: .console, profile: name) }
     if let command = keys["credential_process"] {
       guard let words = CommandLineWords.split(command), !words.isEmpty else {
         throw Failure(
@@ -92,7 +92,7 @@ extension CredentialChain {
     profile name: String,
     chain: [String]
   ) async throws -> Credentials {
-    if keys["mfa_serial"] != nil { throw SignIn(way: .oneTimeCode, profile: name) }
+    if keys["mfa_serial"] != nil { throw SignIn(method: .oneTimeCode, profile: name) }
     let source =
       switch (keys["source_profile"], keys["credential_source"]) {
       case (let profile?, nil): try await credentials(ofSource: profile, of: name, chain: chain)

@@ -22,14 +22,14 @@ enum ProcessOutput {
   /// - Throws: `Failure`: `artifact` if the command is missing or fails, `deadline` if it does not
   ///   end, `invalidInput` if it calls Kubewright in a loop.
   static func of(_ words: [String], environment: [String: String]) async throws -> [UInt8] {
-    guard let program = words.first else {
+    guard let binary = words.first else {
       throw Failure(.invalidInput, "credential_process is empty")
     }
     let depth = environment[depthVariable].flatMap { Int($0) } ?? 0
     guard depth < deepest else {
       throw Failure(
         .invalidInput,
-        "the credential process \(program) calls Kubewright in a loop",
+        "the credential process \(binary) calls Kubewright in a loop",
         remedy: "set AWS_PROFILE to another profile in that process"
       )
     }
@@ -43,13 +43,13 @@ enum ProcessOutput {
     guard let outcome else {
       throw Failure(
         .deadline,
-        "the credential process \(program) did not finish within \(minutes) minutes"
+        "the credential process \(binary) did not finish within \(minutes) minutes"
       )
     }
     guard outcome.exitCode == 0 else {
       throw Failure(
         .artifact,
-        "the credential process \(program) failed with exit code \(outcome.exitCode)",
+        "the credential process \(binary) failed with exit code \(outcome.exitCode)",
         why: String(outcome.error.suffix(500))
       )
     }

@@ -6,13 +6,13 @@ import Values
 ///
 /// The CLI caches and refreshes these sessions, and asks for a code on the terminal itself.
 struct SignIn: Error {
-  enum Way {
+  enum Method {
     case identityCenter
     case console
     case oneTimeCode
   }
 
-  let way: Way
+  let method: Method
   /// The profile with the setting, which may be a source of the chosen one.
   let profile: String
 
@@ -26,7 +26,7 @@ struct SignIn: Error {
   func failure(_ cause: Failure) -> Failure {
     let name = Shell.quote(profile)
     let (setting, remedy) =
-      switch way {
+      switch method {
       case .identityCenter: ("IAM Identity Center", "run `aws sso login --profile \(name)`")
       case .console: ("a console sign-in", "run `aws login --profile \(name)`")
       case .oneTimeCode:

@@ -47,7 +47,7 @@ extension InstanceMetadata {
   /// Returns the instance profile and its role, without reading credentials.
   /// - Throws: the errors of `text`.
   func profile() async throws -> InstanceProfile {
-    struct Answer: Decodable {
+    struct Response: Decodable {
       let code: String?
       let arn: String?
 
@@ -57,7 +57,7 @@ extension InstanceMetadata {
       }
     }
     guard let bytes = try await self.bytes("/latest/meta-data/iam/info") else { return .absent }
-    let answer = try? JSONDecoder().decode(Answer.self, from: Data(bytes))
+    let answer = try? JSONDecoder().decode(Response.self, from: Data(bytes))
     let roles = try await text("/latest/meta-data/iam/security-credentials/", multiline: true)
     return InstanceProfile(
       code: answer?.code ?? "Success",

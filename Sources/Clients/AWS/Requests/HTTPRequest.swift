@@ -112,7 +112,7 @@ package enum ExchangeError: Error, Sendable, Equatable, CustomStringConvertible 
 }
 
 /// Refuses all requests, for code that only reads files.
-struct NoExchange: Exchange {
+struct OfflineExchange: Exchange {
   func send(_ request: HTTPRequest, timeout: Duration, limit: Int) async throws -> HTTPResponse {
     throw ExchangeError.refused
   }

@@ -105,7 +105,7 @@ struct NetworkExchange: Exchange {
     let proxy = settings.proxy(for: endpoint)
     let shown =
       proxy == nil
-      ? await ShownCertificate.of(host: endpoint.host, port: endpoint.port ?? 443) : nil
+      ? await PeerCertificate.of(host: endpoint.host, port: endpoint.port ?? 443) : nil
     return trustError.failure(
       host: endpoint.host,
       shown: shown,

@@ -166,7 +166,8 @@ extension ServiceError {
       code = code ?? error?["Code"]?.text
       message = error?["Message"]?.text
       request = request ?? (answer?["RequestId"] ?? answer?["RequestID"])?.text
-    } else if let error = try? JSONDecoder().decode(JSONErrorAnswer.self, from: Data(reply.body)) {
+    } else if let error = try? JSONDecoder().decode(JSONErrorResponse.self, from: Data(reply.body))
+    {
       code = code ?? error.type ?? error.code
       message = error.message ?? error.capitalMessage
     }
@@ -191,7 +192,7 @@ extension ServiceError {
 }
 
 /// EKS's errors.
-private struct JSONErrorAnswer: Decodable {
+private struct JSONErrorResponse: Decodable {
   let type: String?
   let code: String?
   let message: String?

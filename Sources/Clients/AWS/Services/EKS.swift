@@ -56,7 +56,7 @@ package struct EKS: Sendable {
   package func cluster(_ name: String) async throws -> Cluster {
     let request = HTTPRequest("GET", client.endpoint, path: "/clusters/\(URIEncoding.encode(name))")
     let reply = try await client.send("DescribeCluster", request)
-    let answer = try client.decode(ClusterAnswer.self, "DescribeCluster", json: reply).cluster
+    let answer = try client.decode(ClusterResponse.self, "DescribeCluster", json: reply).cluster
     return Cluster(
       name: answer.name,
       status: answer.status,
@@ -98,7 +98,7 @@ private struct ClusterPage: Decodable {
   let nextToken: String?
 }
 
-private struct ClusterAnswer: Decodable {
+private struct ClusterResponse: Decodable {
   struct Authority: Decodable {
     let data: String?
   }

@@ -19,7 +19,7 @@ struct ArtifactBuilder: Sendable {
 
   private var work: String { "\(cache)/work" }
   private var go: GoToolchain { GoToolchain(buildCache: "\(cache)/go-build") }
-  var debian: DebianArchive { DebianArchive(folder: "\(cache)/apt", progress: progress) }
+  var debian: DebianArchive { DebianArchive(directory: "\(cache)/apt", progress: progress) }
 
   /// Builds `names`, and returns the reasons for those that cannot be built.
   /// - Throws: `CancellationError`, and failures to read or write files.
@@ -74,18 +74,18 @@ struct ArtifactBuilder: Sendable {
       progress: progress
     )
     try await check([.go] + (build.usesC ? compiler(for: request) : []), "building Kubernetes")
-    let folder = try await build.run()
+    let directory = try await build.run()
     var stored: [ArtifactName: StoredArtifact] = [:]
     for name in names {
       stored[name] = try artifactCache.put(
-        "\(folder)/\(name.rawValue)",
+        "\(directory)/\(name.rawValue)",
         as: name,
         request,
         from: .build,
         version: request.version.description
       )
     }
-    try LocalFile.remove(folder)
+    try LocalFile.remove(directory)
     return stored
   }
 
@@ -111,7 +111,7 @@ struct ArtifactBuilder: Sendable {
       let tree = try SourceTree(at: tree, work: work)
       switch await tree.version() {
       case .some(let found) where found != version:
-        throw Failure(.artifact, "the source tree \(tree.folder) is \(found), not \(version)")
+        throw Failure(.artifact, "the source tree \(tree.directory) is \(found), not \(version)")
       case .none:
         await progress(.note("the source tree does not state its version; assuming \(version)"))
       default: break
@@ -133,7 +133,7 @@ struct ArtifactBuilder: Sendable {
     await progress(.note("fetching the source of Kubernetes \(version) from Debian"))
     let temporary = "\(cache)/source/unpacking"
     try LocalFile.remove(temporary)
-    try await debian.unpackKubernetes(into: SourceTree(inGoPath: temporary).folder)
+    try await debian.unpackKubernetes(into: SourceTree(inGoPath: temporary).directory)
     try LocalFile.move(temporary, to: kept)
     return SourceTree(inGoPath: kept)
   }
@@ -182,11 +182,11 @@ struct ArtifactBuilder: Sendable {
   }
 
   private func busybox(_ request: ArtifactRequest) async throws -> [ArtifactName: StoredArtifact] {
-    try await withPackage("busybox-static", request) { folder, _ in
-      let program = "\(folder)/bin/busybox"
-      try ELFHeader.check(program, is: request.architecture, name: .busybox)
+    try await withPackage("busybox-static", request) { directory, _ in
+      let binary = "\(directory)/bin/busybox"
+      try ELFHeader.check(binary, is: request.architecture, name: .busybox)
       let archive = try BusyboxImage.archive(
-        program: LocalFile.read(program),
+        binary: LocalFile.read(binary),
         architecture: request.architecture
       )
       return [.busybox: try store(archive, as: .busybox, request)]
@@ -195,15 +195,15 @@ struct ArtifactBuilder: Sendable {
 
   private func pause(_ request: ArtifactRequest) async throws -> [ArtifactName: StoredArtifact] {
     try await check([.go], "building the pause image")
-    let folder = "\(work)/pause-\(request.architecture.rawValue)"
-    try LocalFile.makeFolder(folder)
-    try LocalFile.write(PauseImage.source, to: "\(folder)/pause.go")
+    let directory = "\(work)/pause-\(request.architecture.rawValue)"
+    try LocalFile.makeDirectory(directory)
+    try LocalFile.write(PauseImage.source, to: "\(directory)/pause.go")
     let archive = try PauseImage.archive(
-      program: await go.build(folder, for: request.architecture),
+      binary: await go.build(directory, for: request.architecture),
       reference: request.pauseReference,
       architecture: request.architecture
     )
-    try LocalFile.remove(folder)
+    try LocalFile.remove(directory)
     return [.pause: try store(archive, as: .pause, request)]
   }
 
@@ -212,7 +212,7 @@ struct ArtifactBuilder: Sendable {
     as name: ArtifactName,
     _ request: ArtifactRequest
   ) throws -> StoredArtifact {
-    try LocalFile.makeFolder(work)
+    try LocalFile.makeDirectory(work)
     let temporary = "\(work)/\(name.rawValue)"
     try LocalFile.write(archive, to: temporary)
     return try artifactCache.put(
@@ -231,12 +231,12 @@ struct ArtifactBuilder: Sendable {
     _ request: ArtifactRequest,
     accept: (String) throws -> Void
   ) async throws -> [ArtifactName: StoredArtifact] {
-    try await withPackage(package, request) { folder, release in
+    try await withPackage(package, request) { directory, release in
       try accept(release)
       var stored: [ArtifactName: StoredArtifact] = [:]
       for (member, name) in members {
         stored[name] = try artifactCache.put(
-          "\(folder)/\(member)",
+          "\(directory)/\(member)",
           as: name,
           request,
           from: .build,
@@ -253,12 +253,12 @@ struct ArtifactBuilder: Sendable {
     _ body: (String, String) throws -> Result
   ) async throws -> Result {
     try await check(Prerequisite.packages, "fetching Debian's packages")
-    let folder = "\(work)/\(package)-\(request.architecture.rawValue)"
-    try LocalFile.remove(folder)
-    try LocalFile.makeFolder(folder)
-    let release = try await debian.unpack(package, request.architecture, into: folder)
-    let result = try body(folder, release)
-    try LocalFile.remove(folder)
+    let directory = "\(work)/\(package)-\(request.architecture.rawValue)"
+    try LocalFile.remove(directory)
+    try LocalFile.makeDirectory(directory)
+    let release = try await debian.unpack(package, request.architecture, into: directory)
+    let result = try body(directory, release)
+    try LocalFile.remove(directory)
     return result
   }
 

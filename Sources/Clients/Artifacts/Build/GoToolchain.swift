@@ -7,18 +7,18 @@ struct GoToolchain: Sendable {
   /// `go-build` in the cache, so that a build continues where a killed one stopped.
   let buildCache: String
 
-  /// Builds the source in `folder` without C, and returns the binary.
+  /// Builds the source in `directory` without C, and returns the binary.
   /// - Throws: `Failure(.artifact)` with the compiler's errors.
-  func build(_ folder: String, for architecture: Architecture) async throws -> [UInt8] {
-    let program = "\(folder)/program"
+  func build(_ directory: String, for architecture: Architecture) async throws -> [UInt8] {
+    let binary = "\(directory)/program"
     _ = try await Tool.output(
       "go",
-      ["build", "-trimpath", "-ldflags", "-s -w -buildid=", "-o", program, "."],
+      ["build", "-trimpath", "-ldflags", "-s -w -buildid=", "-o", binary, "."],
       environment: environment(for: architecture),
-      folder: folder,
-      purpose: "building \(folder)"
+      directory: directory,
+      purpose: "building \(directory)"
     )
-    return try LocalFile.read(program)
+    return try LocalFile.read(binary)
   }
 
   /// Returns the environment for a build for `architecture`; nil stands for this machine's.
@@ -43,7 +43,7 @@ struct GoToolchain: Sendable {
       environment["GOPATH"] = tree.goPath
       // Go takes its directory's path from PWD. Without PWD it follows the link to the tree, whose
       // real path is outside the Go path.
-      environment["PWD"] = mode == .goPath ? tree.folderInGoPath : tree.folder
+      environment["PWD"] = mode == .goPath ? tree.directoryInGoPath : tree.directory
     }
     if mode != .goPath {
       environment["GO111MODULE"] = "on"

@@ -42,10 +42,10 @@ struct KubernetesBuild: Sendable {
       try LocalFile.remove("\(work)/\(name)")
     }
     let target = "\(work)/\(Self.targetPrefix)\(getpid())"
-    try LocalFile.makeFolder(target)
+    try LocalFile.makeDirectory(target)
     let mode = tree.mode
     let environment = go.environment(for: architecture, tree: tree, mode: mode, usesC: usesC)
-    let folder = mode == .goPath ? tree.folderInGoPath : tree.folder
+    let directory = mode == .goPath ? tree.directoryInGoPath : tree.directory
     // Hosts may have another C library, so binaries look up names and users without it.
     let tags = "providerless" + (usesC ? " netgo osusergo" : "")
     let flags = ["-trimpath", "-tags", tags] + overlay
@@ -54,7 +54,7 @@ struct KubernetesBuild: Sendable {
       "go",
       ["list", "-deps"] + flags + packages,
       environment: environment,
-      folder: folder,
+      directory: directory,
       purpose: "listing Kubernetes' packages"
     ).split(whereSeparator: \.isNewline).count
     var done = 0
@@ -62,7 +62,7 @@ struct KubernetesBuild: Sendable {
       "go",
       ["build", "-v"] + flags + ["-ldflags", linkerFlags(), "-o", "\(target)/"] + packages,
       environment: environment,
-      folder: folder,
+      directory: directory,
       purpose: stage,
       takes: { line in
         // With -v, Go prints each package that it compiles. All other lines are about errors.
@@ -85,7 +85,7 @@ struct KubernetesBuild: Sendable {
 
   /// Returns Go's flag -overlay, which replaces files of the tree (`go help build`).
   private func overlay() async throws -> [String] {
-    let mark = Digest(of: tree.folder).short
+    let mark = Digest(of: tree.directory).short
     var replacements = try await Reflect2Replacement(
       tree: tree,
       debian: debian,
@@ -127,7 +127,7 @@ struct KubernetesBuild: Sendable {
   private var warmMark: String { "\(go.buildCache)/built-\(architecture.rawValue)" }
 
   private func checkDisk() throws {
-    try LocalFile.makeFolder(work)
+    try LocalFile.makeDirectory(work)
     let needed = LocalFile.exists(warmMark) ? Self.neededBytesWarm : Self.neededBytes
     guard let free = LocalFile.freeBytes(at: work), free < needed else { return }
     throw Failure(
@@ -150,7 +150,7 @@ enum Hyperkube {
 
   /// - Throws: `Failure(.invalidInput)`, because trying another source would not help.
   static func check(_ tree: SourceTree) throws {
-    guard tree.has(.hyperkube) else { throw absent(from: "the source tree \(tree.folder)") }
+    guard tree.has(.hyperkube) else { throw absent(from: "the source tree \(tree.directory)") }
   }
 
   private static func absent(from source: String) -> Failure {

@@ -27,13 +27,13 @@ struct OpenAPIGenerator: Sendable {
   func replacements() async throws -> [String: String] {
     let packages = taggedPackages()
     let generator = "\(output)/openapi-gen"
-    try LocalFile.makeFolder(output)
+    try LocalFile.makeDirectory(output)
     let environment = go.environment(for: nil, tree: tree)
     _ = try await Tool.output(
       "go",
       ["build", "-o", generator, "k8s.io/kubernetes/vendor/k8s.io/kube-openapi/cmd/openapi-gen"],
       environment: environment,
-      folder: tree.folderInGoPath,
+      directory: tree.directoryInGoPath,
       purpose: "building the OpenAPI generator"
     )
     let root = try await Tool.output(
@@ -47,37 +47,37 @@ struct OpenAPIGenerator: Sendable {
       [
         "--logtostderr", "-i", packages.joined(separator: ","), "-p", Self.package,
         "-O", "zz_generated.openapi", "-h",
-        "\(tree.folder)/hack/boilerplate/boilerplate.generatego.txt", "--output-base", output,
+        "\(tree.directory)/hack/boilerplate/boilerplate.generatego.txt", "--output-base", output,
         "-r", "\(output)/violations.report",
       ],
       environment: environment.merging(["GOROOT": root]) { $1 },
-      folder: tree.folderInGoPath,
+      directory: tree.directoryInGoPath,
       purpose: "generating the OpenAPI definitions"
     )
-    return ["\(tree.folderInGoPath)/\(Self.path)": generated]
+    return ["\(tree.directoryInGoPath)/\(Self.path)": generated]
   }
 
   /// Returns the sorted packages whose files have the generator's tag.
   private func taggedPackages() -> [String] {
     var packages: Set<String> = []
     for root in ["cmd", "pkg", "plugin"] { collect(root, into: &packages) }
-    for name in LocalFile.names(in: "\(tree.folder)/vendor/k8s.io") {
+    for name in LocalFile.names(in: "\(tree.directory)/vendor/k8s.io") {
       collect("vendor/k8s.io/\(name)", into: &packages)
     }
     return packages.sorted().map { "k8s.io/kubernetes/\($0)" }
   }
 
-  private func collect(_ folder: String, into packages: inout Set<String>) {
-    guard !Self.excluded.contains(folder), !folder.hasSuffix("/testdata") else { return }
-    for name in LocalFile.names(in: "\(tree.folder)/\(folder)") {
-      let path = "\(tree.folder)/\(folder)/\(name)"
+  private func collect(_ directory: String, into packages: inout Set<String>) {
+    guard !Self.excluded.contains(directory), !directory.hasSuffix("/testdata") else { return }
+    for name in LocalFile.names(in: "\(tree.directory)/\(directory)") {
+      let path = "\(tree.directory)/\(directory)/\(name)"
       if FileStatus(of: path) == nil {
         // The entry is a directory. Links are skipped, because they lead back into the tree.
-        if !LocalFile.isLink(path) { collect("\(folder)/\(name)", into: &packages) }
-      } else if name.hasSuffix(".go"), !name.hasSuffix("_test.go"), !packages.contains(folder),
+        if !LocalFile.isLink(path) { collect("\(directory)/\(name)", into: &packages) }
+      } else if name.hasSuffix(".go"), !name.hasSuffix("_test.go"), !packages.contains(directory),
         let bytes = try? LocalFile.read(path), bytes.contains(Self.tag)
       {
-        packages.insert(folder)
+        packages.insert(directory)
       }
     }
   }

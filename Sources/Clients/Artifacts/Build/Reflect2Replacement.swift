@@ -21,7 +21,7 @@ struct Reflect2Replacement: Sendable {
   private var vendored: String { "vendor/\(Self.library)" }
 
   private var isNeeded: Bool {
-    let text = (try? LocalFile.read("\(tree.folder)/\(vendored)/unsafe_link.go")) ?? []
+    let text = (try? LocalFile.read("\(tree.directory)/\(vendored)/unsafe_link.go")) ?? []
     return String(decoding: text, as: UTF8.self).contains(Self.outdated)
   }
 
@@ -32,12 +32,12 @@ struct Reflect2Replacement: Sendable {
     let library = "\(output)/usr/share/gocode/src/\(Self.library)"
     if !LocalFile.exists(library) {
       try LocalFile.remove(output)
-      try LocalFile.makeFolder(output)
+      try LocalFile.makeDirectory(output)
       _ = try await debian.unpack(Self.package, .amd64, into: output)
     }
-    let place = "\(tree.folderInGoPath)/\(vendored)"
+    let place = "\(tree.directoryInGoPath)/\(vendored)"
     var replacements: [String: String] = [:]
-    for name in LocalFile.names(in: "\(tree.folder)/\(vendored)") where name.hasSuffix(".go") {
+    for name in LocalFile.names(in: "\(tree.directory)/\(vendored)") where name.hasSuffix(".go") {
       replacements["\(place)/\(name)"] = ""
     }
     for name in LocalFile.names(in: library) where name.hasSuffix(".go") {

@@ -5,11 +5,11 @@ import Values
 
 /// A source tree of Kubernetes, and how Go builds it.
 struct SourceTree: Sendable {
-  let folder: String
+  let directory: String
   /// A Go path that has the tree, or a link to it, at `src/k8s.io/kubernetes`.
   let goPath: String
 
-  var folderInGoPath: String { "\(goPath)/src/k8s.io/kubernetes" }
+  var directoryInGoPath: String { "\(goPath)/src/k8s.io/kubernetes" }
 
   enum Mode: Sendable, Equatable {
     /// For trees without Go modules, and for those whose generator needs a Go path.
@@ -19,38 +19,39 @@ struct SourceTree: Sendable {
     case workspace
   }
 
-  /// Uses the tree at `folder`, with a link to it in a Go path under `work`.
+  /// Uses the tree at `directory`, with a link to it in a Go path under `work`.
   /// - Throws: `Failure(.artifact)` if it is not a source tree of Kubernetes.
-  init(at folder: String, work: String) throws {
-    guard LocalFile.exists("\(folder)/cmd/kube-apiserver"), LocalFile.exists("\(folder)/vendor")
+  init(at directory: String, work: String) throws {
+    guard LocalFile.exists("\(directory)/cmd/kube-apiserver"),
+      LocalFile.exists("\(directory)/vendor")
     else {
       throw Failure(
         .artifact,
-        "\(folder) is not a source tree of Kubernetes",
+        "\(directory) is not a source tree of Kubernetes",
         why: "cmd/kube-apiserver or vendor is missing"
       )
     }
-    self.folder = folder
-    goPath = "\(work)/gopath-\(Digest(of: folder).short)"
-    try LocalFile.makeFolder("\(goPath)/src/k8s.io")
-    try LocalFile.link(folderInGoPath, to: folder)
+    self.directory = directory
+    goPath = "\(work)/gopath-\(Digest(of: directory).short)"
+    try LocalFile.makeDirectory("\(goPath)/src/k8s.io")
+    try LocalFile.link(directoryInGoPath, to: directory)
   }
 
   /// Uses the tree in the Go path `goPath`.
   init(inGoPath goPath: String) {
     self.goPath = goPath
-    folder = "\(goPath)/src/k8s.io/kubernetes"
+    directory = "\(goPath)/src/k8s.io/kubernetes"
   }
 
   /// Whether the tree has the source of `name`.
   func has(_ name: ArtifactName) -> Bool {
-    LocalFile.exists("\(folder)/cmd/\(name.rawValue)")
+    LocalFile.exists("\(directory)/cmd/\(name.rawValue)")
   }
 
   /// Whether the OpenAPI definitions have to be generated before a build; newer trees include them.
   var lacksOpenAPI: Bool {
-    LocalFile.exists("\(folder)/vendor/k8s.io/kube-openapi/cmd/openapi-gen")
-      && !LocalFile.exists("\(folder)/\(OpenAPIGenerator.path)")
+    LocalFile.exists("\(directory)/vendor/k8s.io/kube-openapi/cmd/openapi-gen")
+      && !LocalFile.exists("\(directory)/\(OpenAPIGenerator.path)")
   }
 
   /// Whether a complete kubelet needs a C compiler.
@@ -59,7 +60,7 @@ struct SourceTree: Sendable {
   /// is written in C. Source: vendor/github.com/google/cadvisor and mindprince/gonvml of 1.15 and
   /// 1.20.
   var kubeletNeedsC: Bool {
-    let vendor = "\(folder)/vendor/github.com"
+    let vendor = "\(directory)/vendor/github.com"
     let handler =
       (try? LocalFile.read("\(vendor)/google/cadvisor/container/libcontainer/handler.go")) ?? []
     let lines = String(decoding: handler, as: UTF8.self).split(whereSeparator: \.isNewline)
@@ -73,7 +74,7 @@ struct SourceTree: Sendable {
 
   /// The Go version in go.mod.
   private var language: Minor {
-    let text = (try? LocalFile.read("\(folder)/go.mod")) ?? []
+    let text = (try? LocalFile.read("\(directory)/go.mod")) ?? []
     let line = String(decoding: text, as: UTF8.self).split(whereSeparator: \.isNewline)
       .first { $0.hasPrefix("go ") }
     let numbers = line?.dropFirst(3).split(separator: ".").prefix(2).joined(separator: ".")
@@ -81,14 +82,14 @@ struct SourceTree: Sendable {
   }
 
   var mode: Mode {
-    if LocalFile.exists("\(folder)/go.work") { return .workspace }
+    if LocalFile.exists("\(directory)/go.work") { return .workspace }
     return lacksOpenAPI || language < Self.firstModuleLanguage ? .goPath : .vendored
   }
 
   /// Returns the tree's version from Debian's change log, the Git tag or Kubernetes' change log;
   /// nil if there is none.
   func version() async -> KubernetesVersion? {
-    if let log = try? LocalFile.read("\(folder)/debian/changelog") {
+    if let log = try? LocalFile.read("\(directory)/debian/changelog") {
       let line = String(decoding: log.prefix { $0 != 0x0a }, as: UTF8.self)
       if let open = line.firstIndex(of: "("), let close = line.firstIndex(of: ")"), open < close,
         let version = KubernetesVersion(
@@ -98,19 +99,19 @@ struct SourceTree: Sendable {
         return version
       }
     }
-    if LocalFile.exists("\(folder)/.git"),
+    if LocalFile.exists("\(directory)/.git"),
       let tag = try? await LocalCommand(
-        ["git", "-C", folder, "describe", "--tags", "--exact-match", "--match", "v*"]
+        ["git", "-C", directory, "describe", "--tags", "--exact-match", "--match", "v*"]
       ).outcome(),
       tag.exitCode == 0, let version = KubernetesVersion(tag.output.trimmed)
     {
       return version
     }
-    let logs = LocalFile.names(in: "\(folder)/CHANGELOG").compactMap { name in
+    let logs = LocalFile.names(in: "\(directory)/CHANGELOG").compactMap { name in
       Minor(String(name.dropFirst("CHANGELOG-".count).dropLast(".md".count)))
     }
     guard let newest = logs.max(),
-      let log = try? LocalFile.read("\(folder)/CHANGELOG/CHANGELOG-\(newest).md")
+      let log = try? LocalFile.read("\(directory)/CHANGELOG/CHANGELOG-\(newest).md")
     else { return nil }
     return String(decoding: log, as: UTF8.self).split(whereSeparator: \.isNewline).lazy
       .compactMap { $0.hasPrefix("# v") ? KubernetesVersion(String($0.dropFirst(2))) : nil }.first

@@ -11,11 +11,11 @@ enum Tool {
     _ name: String,
     _ arguments: [String],
     environment: [String: String?] = [:],
-    folder: String? = nil,
+    directory: String? = nil,
     purpose: String,
     takes: (String) async -> Bool = { _ in false }
   ) async throws -> String {
-    let command = LocalCommand([name] + arguments, environment: environment, folder: folder)
+    let command = LocalCommand([name] + arguments, environment: environment, directory: directory)
     let outcome = try await command.outcome(takes: takes)
     guard outcome.exitCode == 0 else {
       throw Failure(
@@ -29,8 +29,8 @@ enum Tool {
 
   /// Returns the path of the command `name`, if it is in PATH.
   static func path(of name: String) -> String? {
-    let folders = getenv("PATH").map { String(cString: $0) } ?? "/usr/bin:/bin"
-    return folders.split(separator: ":").map { "\($0)/\(name)" }
+    let directories = getenv("PATH").map { String(cString: $0) } ?? "/usr/bin:/bin"
+    return directories.split(separator: ":").map { "\($0)/\(name)" }
       .first { access($0, X_OK) == 0 }
   }
 }

@@ -9,7 +9,7 @@ package import Values
 package struct ArtifactCheck: Sendable {
   private let store: ArtifactStore
   private let download: Download
-  private let outages = Outages()
+  private let outages = UnreachableSites()
 
   /// How many requests run at once.
   private static let width = 4
@@ -33,7 +33,7 @@ package struct ArtifactCheck: Sendable {
     let packages = try await Self.map(repositories) { url in
       try await outages.ask(url) {
         let outcome = try await download.probe(url)
-        return (outcome, outcome == .done ? SourceAnswer(.found, at: url) : nil)
+        return (outcome, outcome == .done ? SourceResponse(.found, at: url) : nil)
       }.of("cri-o", nil)
     }
     let pinnedCharts = try await charts(ChartPin.all)
@@ -48,7 +48,7 @@ package struct ArtifactCheck: Sendable {
       let index = try await outages.ask(pin.indexURL) {
         try await downloading(pin.indexURL) { path in
           link = pin.url(inIndex: try LocalFile.read(path))
-          return SourceAnswer(.missing, at: pin.indexURL, "the index does not list \(pin.file)")
+          return SourceResponse(.missing, at: pin.indexURL, "the index does not list \(pin.file)")
         }
       }
       guard let url = link else { return index.of(pin.chart, nil) }
@@ -71,7 +71,7 @@ package struct ArtifactCheck: Sendable {
     }
     let local = store.ready(request, opened.filter { source in !sites.contains { $0.0 == source } })
       .filter { !sources.areDefault || $0.key.family != .image }
-    var findings = local.mapValues { [SourceAnswer(.found, at: $0.path)] }
+    var findings = local.mapValues { [SourceResponse(.found, at: $0.path)] }
     for (_, site) in sites {
       let open = request.needed.filter { findings[$0]?.contains(where: \.exists) != true }
       let releases = site.releases(of: open, request)
@@ -80,11 +80,11 @@ package struct ArtifactCheck: Sendable {
       }
     }
     let nowhere = sources.map(\.label).joined(separator: ", ")
-    var groups: [(names: [ArtifactName], finding: SourceAnswer)] = []
+    var groups: [(names: [ArtifactName], finding: SourceResponse)] = []
     for name in request.needed {
       let finding =
-        SourceAnswer.decisive(findings[name] ?? [])
-        ?? SourceAnswer(.missing, at: nowhere, "none of these sources has it")
+        SourceResponse.decisive(findings[name] ?? [])
+        ?? SourceResponse(.missing, at: nowhere, "none of these sources has it")
       // Nodes pull the image instead.
       if name.family == .image, !finding.exists { continue }
       if let index = groups.firstIndex(where: { $0.finding == finding }) {
@@ -107,31 +107,33 @@ package struct ArtifactCheck: Sendable {
   ) async throws -> [Availability] {
     try await Self.map(names) { name -> [Availability] in
       guard let image = ImageName(name) else { return [] }
-      var findings: [Architecture: [SourceAnswer]] = [:]
+      var findings: [Architecture: [SourceResponse]] = [:]
       for endpoint in endpoints(image.registry) {
         for (architecture, finding) in try await ask(endpoint, image, for: architectures) {
           findings[architecture, default: []].append(finding)
         }
         if findings.values.allSatisfy({ $0.contains(where: \.exists) }) { break }
       }
-      return architectures.compactMap { SourceAnswer.decisive(findings[$0] ?? [])?.of(name, $0) }
+      return architectures.compactMap { SourceResponse.decisive(findings[$0] ?? [])?.of(name, $0) }
     }.flatMap(\.self)
   }
 
-  private func ask(_ release: DownloadSite.Release) async throws -> SourceAnswer {
+  private func ask(_ release: DownloadSite.Release) async throws -> SourceResponse {
     let url = release.url
     return try await outages.ask(url) {
       let outcome = try await download.probe(url)
       guard outcome == .done else { return (outcome, nil) }
       switch try await download.expectation(of: release) {
       case .published(let checksum) where checksum.algorithm == .sha256:
-        return (.done, SourceAnswer(digest: checksum.description, pinned: release.pinned, at: url))
+        return (
+          .done, SourceResponse(digest: checksum.description, pinned: release.pinned, at: url)
+        )
       case .published, .pinned:
-        guard let pinned = release.pinned else { return (.done, SourceAnswer(.found, at: url)) }
+        guard let pinned = release.pinned else { return (.done, SourceResponse(.found, at: url)) }
         return try await compare(url, with: pinned)
       case .none(.absent):
         return (
-          .done, SourceAnswer(.missing, at: url, "it exists, but no digest is published for it")
+          .done, SourceResponse(.missing, at: url, "it exists, but no digest is published for it")
         )
       case .none(let outcome): return (outcome, nil)
       }
@@ -141,22 +143,22 @@ package struct ArtifactCheck: Sendable {
   private func compare(
     _ url: String,
     with pinned: Digest
-  ) async throws -> (Download.Outcome, SourceAnswer?) {
+  ) async throws -> (Download.Outcome, SourceResponse?) {
     try await downloading(url) { path in
-      SourceAnswer(digest: try LocalFile.digest(of: path).hex, pinned: pinned, at: url)
+      SourceResponse(digest: try LocalFile.digest(of: path).hex, pinned: pinned, at: url)
     }
   }
 
   /// Downloads `url`, returns the answer of `body` for the file's path, and removes the file.
   private func downloading(
     _ url: String,
-    _ body: (String) throws -> SourceAnswer
-  ) async throws -> (Download.Outcome, SourceAnswer?) {
+    _ body: (String) throws -> SourceResponse
+  ) async throws -> (Download.Outcome, SourceResponse?) {
     guard Download.isAllowed(url) else { return (.broken("the URL does not use HTTPS"), nil) }
     // Another command may be downloading the same URL into the usual directory.
     var separate = download
-    separate.folder += "/check-\(UInt64.random(in: .min ... .max))"
-    defer { try? LocalFile.remove(separate.folder) }
+    separate.directory += "/check-\(UInt64.random(in: .min ... .max))"
+    defer { try? LocalFile.remove(separate.directory) }
     let (outcome, path) = try await separate.file(url)
     return (outcome, outcome == .done ? try body(path) : nil)
   }
@@ -165,7 +167,7 @@ package struct ArtifactCheck: Sendable {
     _ endpoint: RegistryEndpoint,
     _ name: ImageName,
     for architectures: [Architecture]
-  ) async throws -> [(Architecture, SourceAnswer)] {
+  ) async throws -> [(Architecture, SourceResponse)] {
     let url = "\(endpoint.url(of: name.repository))/manifests/\(name.reference)"
     var available: Set<String> = []
     let finding = try await outages.ask(url) {
@@ -174,7 +176,7 @@ package struct ArtifactCheck: Sendable {
         let image = try await registry.image(name.repository, name.reference)
         available = image.architectures
         let pinned = Catalog.standard.publication(of: name.text)?.digest
-        return (.done, SourceAnswer(digest: image.digest.hex, pinned: pinned, at: url))
+        return (.done, SourceResponse(digest: image.digest.hex, pinned: pinned, at: url))
       } catch let refusal as Registry.Rejection {
         return (refusal.outcome, nil)
       }
@@ -182,7 +184,7 @@ package struct ArtifactCheck: Sendable {
     let others = "the image is only for \(available.sorted().joined(separator: ", "))"
     return architectures.map {
       let isLacking = finding.exists && !available.contains($0.rawValue)
-      return ($0, isLacking ? SourceAnswer(.missing, at: url, others) : finding)
+      return ($0, isLacking ? SourceResponse(.missing, at: url, others) : finding)
     }
   }
 
@@ -208,18 +210,18 @@ package struct ArtifactCheck: Sendable {
 }
 
 /// The unreachable sites, so that each site times out once rather than once per file.
-private actor Outages {
+private actor UnreachableSites {
   private var outcomes: [Substring: Download.Outcome] = [:]
 
   /// Returns the finding of `request`, or a finding derived from its outcome.
   nonisolated func ask(
     _ url: String,
-    _ request: () async throws -> (Download.Outcome, SourceAnswer?)
-  ) async throws -> SourceAnswer {
-    if let known = await outcomes[url.urlHost] { return SourceAnswer(failed: known, at: url) }
+    _ request: () async throws -> (Download.Outcome, SourceResponse?)
+  ) async throws -> SourceResponse {
+    if let known = await outcomes[url.urlHost] { return SourceResponse(failed: known, at: url) }
     let (outcome, finding) = try await request()
     if case .unreachable = outcome { await record(outcome, of: url.urlHost) }
-    return finding ?? SourceAnswer(failed: outcome, at: url)
+    return finding ?? SourceResponse(failed: outcome, at: url)
   }
 
   private func record(_ outcome: Download.Outcome, of host: Substring) { outcomes[host] = outcome }

@@ -28,12 +28,12 @@ package struct Availability: Sendable, Equatable, Encodable {
 extension Availability {
   /// Creates the state of an image in an archive on this machine.
   package init(_ name: String, for architecture: Architecture, foundAt path: String) {
-    self = SourceAnswer(.found, at: path).of(name, architecture)
+    self = SourceResponse(.found, at: path).of(name, architecture)
   }
 }
 
 /// The answer of one source.
-struct SourceAnswer: Sendable, Equatable {
+struct SourceResponse: Sendable, Equatable {
   var state: Availability.State
   var location: String
   var detail: String?

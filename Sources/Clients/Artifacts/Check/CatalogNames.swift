@@ -18,14 +18,14 @@ extension DownloadSite {
       var request = ArtifactRequest(
         version: version,
         architecture: architecture,
-        needed: ArtifactName.hostPrograms.filter { $0.family != .image }
+        needed: ArtifactName.hostBinaries.filter { $0.family != .image }
           + [
             .kubectl, .kubeadm, .flanneld, .flannelPlugin, .iamAuthenticator, .kata, .gvisor,
             .containerd, .runc, .kubeRouter, .crictl,
           ]
       )
       if !request.cloudProviderVersion.isEmpty { request.needed.append(.ecrCredentialProvider) }
-      let previous: [Release] = request.former.flatMap { releases(of: $0.needed, $0) }
+      let previous: [Release] = request.previous.flatMap { releases(of: $0.needed, $0) }
       if architecture == .amd64 { request.needed.append(.legacyKata) }
       return releases(of: request.needed, request) + previous.filter { $0.pin != nil }
     }.filter { seen.insert($0.url).inserted }

@@ -16,7 +16,7 @@ struct ChartPin: Sendable, Equatable {
     let catalog = Catalog.standard
     return Preset.all.flatMap { preset in
       preset.releases.flatMap { release -> [Self] in
-        let previous = catalog.minors.flatMap { catalog.formerValues(release.version, at: $0) }
+        let previous = catalog.minors.flatMap { catalog.previousValues(release.version, at: $0) }
         return Set(catalog.values(release.version) + previous).sorted().compactMap { version in
           preset.publication(ofChart: release.chart, version: version)?.digest.map {
             Self(

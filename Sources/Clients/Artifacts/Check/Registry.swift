@@ -125,7 +125,7 @@ struct Registry: Sendable {
   private func get(_ url: String) async throws -> String {
     var (outcome, transfer) = try await download.answer(url, headers: [Self.accept])
     if let denial = transfer, denial.status == 401,
-      let challenge = Challenge(HTTPAnswer(denial.output).headers["www-authenticate"] ?? ""),
+      let challenge = Challenge(RegistryResponse(denial.output).headers["www-authenticate"] ?? ""),
       // Do not send the credentials to a registry that is the target of a redirect.
       let authorization = try await authorization(
         challenge,
@@ -138,7 +138,7 @@ struct Registry: Sendable {
       )
     }
     guard outcome == .done, let transfer else { throw Rejection(outcome: outcome) }
-    return HTTPAnswer(transfer.output).body
+    return RegistryResponse(transfer.output).body
   }
 
   /// Returns the header that answers `challenge`; nil if that needs credentials and there are none.
@@ -154,7 +154,7 @@ struct Registry: Sendable {
     guard outcome == .done, let transfer else {
       throw Rejection(outcome: .broken("cannot get a token from \(url): \(outcome.reason ?? "")"))
     }
-    let grant = try Self.decode(Grant.self, HTTPAnswer(transfer.output).body)
+    let grant = try Self.decode(Grant.self, RegistryResponse(transfer.output).body)
     guard let token = grant.token ?? grant.accessToken,
       token.utf8.allSatisfy({ (33...126).contains($0) })
     else { throw Rejection(outcome: .broken("\(url) did not return a token")) }

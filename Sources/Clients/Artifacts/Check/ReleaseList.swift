@@ -29,7 +29,7 @@ extension ArtifactStore {
   package func announced(in list: ReleaseList, sources: [ArtifactSource], within limit: Duration)
     async -> [String]?
   {
-    let sites: [ArtifactSource] = sources.filter { if case .folder = $0 { false } else { true } }
+    let sites: [ArtifactSource] = sources.filter { if case .directory = $0 { false } else { true } }
     let download: Download = self.download
     switch list {
     case .kubernetes(let version):

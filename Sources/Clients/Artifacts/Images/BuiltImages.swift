@@ -18,17 +18,17 @@ enum BusyboxImage {
     "umount", "uname", "uniq", "uptime", "vi", "wc", "wget", "which", "whoami", "xargs",
   ]
 
-  /// Returns the image archive for `program`, a static busybox.
-  static func archive(program: [UInt8], architecture: Architecture) throws -> [UInt8] {
+  /// Returns the image archive for `binary`, a static busybox.
+  static func archive(binary: [UInt8], architecture: Architecture) throws -> [UInt8] {
     func file(_ path: String, _ text: String) -> Tar.Entry {
       Tar.Entry(path: path, mode: 0o644, content: .file(Array(text.utf8)))
     }
     var entries = ["bin", "etc", "root", "usr", "usr/bin", "var"].map {
-      Tar.Entry(path: $0, mode: $0 == "root" ? 0o700 : 0o755, content: .folder)
+      Tar.Entry(path: $0, mode: $0 == "root" ? 0o700 : 0o755, content: .directory)
     }
     entries += [
-      Tar.Entry(path: "tmp", mode: 0o1777, content: .folder),
-      Tar.Entry(path: "bin/busybox", mode: 0o755, content: .file(program)),
+      Tar.Entry(path: "tmp", mode: 0o1777, content: .directory),
+      Tar.Entry(path: "bin/busybox", mode: 0o755, content: .file(binary)),
       Tar.Entry(path: "usr/bin/env", mode: 0o777, content: .link("/bin/busybox")),
       file(
         "etc/passwd",
@@ -53,9 +53,9 @@ enum PauseImage {
   /// The Go source of a process that reaps zombies and exits on SIGINT and SIGTERM.
   static let source = PackageResources.pause_go
 
-  /// Returns the image archive for `program` with the name `reference`.
+  /// Returns the image archive for `binary` with the name `reference`.
   static func archive(
-    program: [UInt8],
+    binary: [UInt8],
     reference: String,
     architecture: Architecture
   ) throws -> [UInt8] {
@@ -63,7 +63,7 @@ enum PauseImage {
       references: [reference],
       architecture: architecture,
       entrypoint: ["/pause"],
-      entries: [Tar.Entry(path: "pause", mode: 0o755, content: .file(program))]
+      entries: [Tar.Entry(path: "pause", mode: 0o755, content: .file(binary))]
     ).bytes()
   }
 }

@@ -15,10 +15,10 @@ package struct CoreDNSImage: Sendable {
   package let architecture: Architecture
   let path: String
 
-  /// Describes the archive in `folder`, which is a source of artifacts.
-  package init(for architecture: Architecture, in folder: String) {
+  /// Describes the archive in `directory`, which is a source of artifacts.
+  package init(for architecture: Architecture, in directory: String) {
     self.architecture = architecture
-    path = "\(folder)/\(architecture.rawValue)/images/coredns.tar"
+    path = "\(directory)/\(architecture.rawValue)/images/coredns.tar"
   }
 
   package var exists: Bool { LocalFile.exists(path) }
@@ -40,7 +40,7 @@ package struct CoreDNSImage: Sendable {
     architecture == .x86 ? (.amd64, nil) : (architecture, "65532:65532")
   }
 
-  fileprivate func write(program: [UInt8]) throws {
+  fileprivate func write(binary: [UInt8]) throws {
     let archive = ImageArchive(
       references: Self.references,
       architecture: architecture,
@@ -50,12 +50,12 @@ package struct CoreDNSImage: Sendable {
         Tar.Entry(
           path: "coredns",
           mode: 0o755,
-          content: .file(program),
+          content: .file(binary),
           bindsLowPorts: process.user != nil
         )
       ]
     )
-    try LocalFile.makeFolder(path.parentFolder)
+    try LocalFile.makeDirectory(path.parentDirectory)
     try LocalFile.write(try archive.bytes(), to: path)
     try LocalFile.write(Self.mark, to: markPath)
   }
@@ -69,18 +69,18 @@ extension ArtifactStore {
     -> String?
   {
     let architecture = image.process.architecture
-    let program = "\(cache)/coredns/\(CoreDNSImage.version)/\(architecture.rawValue)/coredns"
+    let binary = "\(cache)/coredns/\(CoreDNSImage.version)/\(architecture.rawValue)/coredns"
     let release = publishedSite.coreDNS(for: architecture)
     let site = try downloader(for: .published, progress: progress)
     return try await CacheLock.hold(cache, progress: progress) { () async throws -> String? in
       if image.isCurrent { return nil }
-      if !LocalFile.exists(program),
-        let first = try await site?.fetchProgram(of: release, to: program),
-        let second = try await fetchFromCondaForge(for: architecture, to: program)
+      if !LocalFile.exists(binary),
+        let first = try await site?.fetchBinary(of: release, to: binary),
+        let second = try await fetchFromCondaForge(for: architecture, to: binary)
       {
         return "\(first)\n\(second)"
       }
-      try image.write(program: try LocalFile.read(program))
+      try image.write(binary: try LocalFile.read(binary))
       return nil
     }
   }
@@ -107,7 +107,7 @@ extension ArtifactStore {
     } catch let failure as Failure {
       return failure.description
     }
-    try LocalFile.makeFolder(target.parentFolder)
+    try LocalFile.makeDirectory(target.parentDirectory)
     try LocalFile.settle("\(prefix)/bin/coredns", at: target)
     return nil
   }

@@ -46,7 +46,7 @@ struct ImageArchive: Sendable {
       Manifest(config: configName, repoTags: references, layers: [layerName])
     ])
     return Tar.archive([
-      Tar.Entry(path: "\(diffID)", mode: 0o755, content: .folder),
+      Tar.Entry(path: "\(diffID)", mode: 0o755, content: .directory),
       Tar.Entry(path: layerName, mode: 0o644, content: .file(layer)),
       Tar.Entry(path: configName, mode: 0o644, content: .file(config)),
       Tar.Entry(path: "manifest.json", mode: 0o644, content: .file(manifest)),

@@ -27,10 +27,11 @@ extension ArtifactSource {
   /// The first directory of this source that cannot be read; nil if there is none.
   ///
   /// An empty source counts, because its disk may not be mounted.
-  package var unreadFolder: String? {
-    guard case .folder(let folder) = resolved else { return nil }
-    guard !LocalFile.names(in: folder).isEmpty else { return folder }
-    let parents: [String] = [folder] + Architecture.allCases.map { "\(folder)/\($0.rawValue)" }
+  package var unreadDirectory: String? {
+    guard case .directory(let directory) = resolved else { return nil }
+    guard !LocalFile.names(in: directory).isEmpty else { return directory }
+    let parents: [String] =
+      [directory] + Architecture.allCases.map { "\(directory)/\($0.rawValue)" }
     return (parents + parents.map { "\($0)/images" }).first { (place: String) -> Bool in
       (LocalFile.isLink(place) || LocalFile.exists(place)) && access(place, R_OK | X_OK) != 0
     }
@@ -50,8 +51,8 @@ extension ArtifactStore {
     sources: [ArtifactSource]
   ) async throws -> [SuppliedImage] {
     var images: [SuppliedImage] = []
-    for case .folder(let folder) in try await opened(sources, for: release) {
-      for place in ["\(folder)/\(architecture.rawValue)/images", "\(folder)/images"] {
+    for case .directory(let directory) in try await opened(sources, for: release) {
+      for place in ["\(directory)/\(architecture.rawValue)/images", "\(directory)/images"] {
         for name in LocalFile.names(in: place) where name.hasSuffix(".tar") {
           let image = try image(at: "\(place)/\(name)")
           // Copies of the same file are not a conflict.
@@ -98,7 +99,7 @@ extension ArtifactStore {
       size: status.size
     )
     // Without a record, the next run reads the archive again.
-    try? LocalFile.makeFolder(place.parentFolder)
+    try? LocalFile.makeDirectory(place.parentDirectory)
     if let data = try? JSONEncoder().encode(Record(image: image, status: status)) {
       try? LocalFile.write(Array(data), to: place)
     }

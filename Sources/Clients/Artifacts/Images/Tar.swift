@@ -7,7 +7,7 @@ enum Tar {
   struct Entry: Sendable {
     enum Content: Sendable {
       case file([UInt8])
-      case folder
+      case directory
       /// A symbolic link to this path.
       case link(String)
     }
@@ -67,7 +67,7 @@ enum Tar {
     var type = fileType
     switch entry.content {
     case .file(let bytes): size = bytes.count
-    case .folder:
+    case .directory:
       path += "/"
       type = "5"
     case .link(let target):

@@ -4,7 +4,7 @@ import Values
 
 extension ArtifactDownloader {
   /// A download site's metadata for a file.
-  struct Offer: Sendable {
+  struct RemoteMetadata: Sendable {
     let release: DownloadSite.Release
     let expectation: Download.Expectation
     /// The file's size; nil if this machine must download the file itself, or if the site does not
@@ -14,21 +14,24 @@ extension ArtifactDownloader {
 
   /// Asks about all files at once: the answers are small, and a dead site costs only one timeout.
   func offers(of releases: [DownloadSite.Release], _ request: ArtifactRequest) async throws
-    -> [Offer]
+    -> [RemoteMetadata]
   {
-    try await withThrowingTaskGroup(of: Offer.self, returning: [Offer].self) { group in
+    try await withThrowingTaskGroup(of: RemoteMetadata.self, returning: [RemoteMetadata].self) {
+      group in
       for release in releases { group.addTask { try await self.offer(of: release, request) } }
-      var answers: [Offer] = []
+      var answers: [RemoteMetadata] = []
       for try await answer in group { answers.append(answer) }
       return answers.sorted { $0.release.url < $1.release.url }
     }
   }
 
-  func offer(of release: DownloadSite.Release, _ request: ArtifactRequest) async throws -> Offer {
+  func offer(of release: DownloadSite.Release, _ request: ArtifactRequest) async throws
+    -> RemoteMetadata
+  {
     async let asked = remoteSize(of: release, request)
     let expectation = try await download.requirement(of: release)
     let size = try await asked
-    return Offer(release: release, expectation: expectation, size: size)
+    return RemoteMetadata(release: release, expectation: expectation, size: size)
   }
 
   private func remoteSize(of release: DownloadSite.Release, _ request: ArtifactRequest)
@@ -42,7 +45,7 @@ extension ArtifactDownloader {
 
   /// Returns the details that hosts need to download the binaries; nothing if this machine must
   /// fetch them.
-  func remoteFiles(of offer: Offer, _ request: ArtifactRequest) -> [RemoteFile] {
+  func remoteFiles(of offer: RemoteMetadata, _ request: ArtifactRequest) -> [RemoteFile] {
     guard let size = offer.size, let digest = offer.expectation.sha256 else { return [] }
     let release = offer.release
     return release.names.map { name -> RemoteFile in

@@ -65,7 +65,7 @@ struct ArtifactDownloader: Sendable {
 
   /// Fetches, verifies and caches one file.
   func fetch(
-    _ offer: Offer,
+    _ offer: RemoteMetadata,
     _ request: ArtifactRequest
   ) async throws -> (outcome: Download.Outcome, result: SourceResult) {
     let (release, expectation) = (offer.release, offer.expectation)
@@ -84,16 +84,16 @@ struct ArtifactDownloader: Sendable {
   }
 
   /// Puts the only member of an archive at `target`, or returns why the site does not have it.
-  func fetchProgram(of release: DownloadSite.Release, to target: String) async throws -> String? {
+  func fetchBinary(of release: DownloadSite.Release, to target: String) async throws -> String? {
     switch try await verified(release) {
     case .missing(_, let reason): return reason
     case .file(let archive, _):
-      let folder = try await unpack(release, archive)
-      try LocalFile.makeFolder(target.parentFolder)
+      let directory = try await unpack(release, archive)
+      try LocalFile.makeDirectory(target.parentDirectory)
       for member in release.members.values {
-        try LocalFile.settle("\(folder)/\(member)", at: target)
+        try LocalFile.settle("\(directory)/\(member)", at: target)
       }
-      try LocalFile.remove(folder)
+      try LocalFile.remove(directory)
       try LocalFile.remove(archive)
       return nil
     }
@@ -162,15 +162,16 @@ struct ArtifactDownloader: Sendable {
   static func unpack(_ members: [String], of path: String, from url: String, below work: String)
     async throws -> String
   {
-    let folder = "\(work)/\(Digest(of: url).short)"
-    try LocalFile.remove(folder)
-    try LocalFile.makeFolder(folder)
+    let directory = "\(work)/\(Digest(of: url).short)"
+    try LocalFile.remove(directory)
+    try LocalFile.makeDirectory(directory)
     _ = try await Tool.output(
       "tar",
-      ["--extract", "--gzip", "--file", path, "--directory", folder, "--no-same-owner"] + members,
+      ["--extract", "--gzip", "--file", path, "--directory", directory, "--no-same-owner"]
+        + members,
       purpose: "unpacking \(url)"
     )
-    return folder
+    return directory
   }
 
   private func store(
@@ -195,11 +196,11 @@ struct ArtifactDownloader: Sendable {
       }
       return stored
     }
-    let folder = try await unpack(release, path)
+    let directory = try await unpack(release, path)
     for name in release.names {
       guard let member = release.members[name] else { continue }
       stored[name] = try artifactCache.put(
-        "\(folder)/\(member)",
+        "\(directory)/\(member)",
         as: name,
         request,
         from: source,
@@ -208,7 +209,7 @@ struct ArtifactDownloader: Sendable {
         published: published
       )
     }
-    try LocalFile.remove(folder)
+    try LocalFile.remove(directory)
     try LocalFile.remove(path)
     return stored
   }

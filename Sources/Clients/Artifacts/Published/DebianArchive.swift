@@ -15,7 +15,7 @@ import Foundation
 /// signatures and digests.
 struct DebianArchive: Sendable {
   /// `apt` in the cache.
-  let folder: String
+  let directory: String
   let progress: ArtifactEventSink
 
   /// The release whose source package has all of Kubernetes; later ones have only kubectl.
@@ -45,12 +45,12 @@ struct DebianArchive: Sendable {
     let debian = architecture.debianName
     let downloads = "\(target).deb"
     try LocalFile.remove(downloads)
-    try LocalFile.makeFolder(downloads)
+    try LocalFile.makeDirectory(downloads)
     try await withLists(debian, "deb [arch=\(debian) signed-by=\(Self.keyring)]") { options in
       _ = try await Tool.output(
         "apt-get",
         options + ["--quiet", "download", "\(package):\(debian)"],
-        folder: downloads,
+        directory: downloads,
         purpose: "fetching Debian's \(package) for \(debian)"
       )
     }
@@ -93,13 +93,13 @@ struct DebianArchive: Sendable {
   /// Fetches the source package of Kubernetes, and unpacks it with its patches to the new directory
   /// `target`.
   func unpackKubernetes(into target: String) async throws {
-    let downloads = "\(folder)/kubernetes"
-    try LocalFile.makeFolder(downloads)
+    let downloads = "\(directory)/kubernetes"
+    try LocalFile.makeDirectory(downloads)
     try await withSources { options in
       _ = try await Tool.output(
         "apt-get",
         options + ["--quiet", "source", "--download-only", "--only-source", "kubernetes"],
-        folder: downloads,
+        directory: downloads,
         purpose: "fetching Debian's source package kubernetes"
       )
     }
@@ -107,7 +107,7 @@ struct DebianArchive: Sendable {
       throw Failure(.artifact, "apt-get fetched no source package kubernetes")
     }
     try LocalFile.remove(target)
-    try LocalFile.makeFolder(target.parentFolder)
+    try LocalFile.makeDirectory(target.parentDirectory)
     // apt has checked the signatures; dpkg-source checks the digests again.
     _ = try await Tool.output(
       "dpkg-source",
@@ -133,7 +133,7 @@ struct DebianArchive: Sendable {
     _ line: String,
     _ body: ([String]) async throws -> Result
   ) async throws -> Result {
-    let place = "\(folder)/\(kind)"
+    let place = "\(directory)/\(kind)"
     let options =
       [
         "Dir::Etc::sourcelist=\(place)/sources.list", "Dir::Etc::sourceparts=/dev/null",
@@ -142,8 +142,8 @@ struct DebianArchive: Sendable {
         "APT::Get::List-Cleanup=0", "APT::Sandbox::User=root",
       ].flatMap { ["-o", $0] }
       + (kind == "source" ? [] : ["-o", "APT::Architectures::=\(kind)"])
-    let stamp = "\(place)/updated"
-    if let status = FileStatus(of: stamp),
+    let marker = "\(place)/updated"
+    if let status = FileStatus(of: marker),
       Date().timeIntervalSince1970 - Double(status.modified) / 1e9 < Self.listsLife
     {
       do {
@@ -152,8 +152,8 @@ struct DebianArchive: Sendable {
         await progress(.note("Debian's package lists may be out of date; fetching them again"))
       }
     }
-    try LocalFile.makeFolder("\(place)/lists/partial")
-    try LocalFile.makeFolder("\(place)/cache/archives/partial")
+    try LocalFile.makeDirectory("\(place)/lists/partial")
+    try LocalFile.makeDirectory("\(place)/cache/archives/partial")
     let text = "\(line) \(try await mirror()) \(Self.suite) main\n"
     try LocalFile.write(Array(text.utf8), to: "\(place)/sources.list")
     let update = try await LocalCommand(
@@ -169,7 +169,7 @@ struct DebianArchive: Sendable {
         why: update.error
       )
     }
-    try LocalFile.write([], to: stamp)
+    try LocalFile.write([], to: marker)
     return try await body(options)
   }
 

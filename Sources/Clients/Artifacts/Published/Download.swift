@@ -33,7 +33,7 @@ struct Download: Sendable {
   }
 
   /// The directory for partial files, with which later runs continue.
-  var folder: String
+  var directory: String
   /// The pause before each further attempt.
   var pauses: [Duration] = [.seconds(1), .seconds(3), .seconds(8)]
   /// Changes to the environment that curl inherits.
@@ -43,10 +43,10 @@ struct Download: Sendable {
   private let environment: [String: String]
 
   init(
-    folder: String,
+    directory: String,
     environment: [String: String] = ProcessInfo.processInfo.environment
   ) {
-    self.folder = folder
+    self.directory = directory
     self.environment = environment
   }
 
@@ -112,8 +112,9 @@ struct Download: Sendable {
   /// Fetches `url` into a file and returns its path; an interrupted download continues where it
   /// stopped.
   func file(_ url: String) async throws -> (Outcome, path: String) {
-    try LocalFile.makeFolder(folder)
-    let path = "\(folder)/\(Digest(of: url).short)-\(url.split(separator: "/").last ?? "file").part"
+    try LocalFile.makeDirectory(directory)
+    let path =
+      "\(directory)/\(Digest(of: url).short)-\(url.split(separator: "/").last ?? "file").part"
     let options = ["--fail", "--speed-limit", "1024", "--speed-time", "30", "--output", path]
     let (outcome, transfer) = try await curl(url) {
       options + ((FileStatus(of: path)?.size ?? 0) > 0 ? ["--continue-at", "-"] : [])
@@ -144,7 +145,7 @@ struct Download: Sendable {
           variables: ["CURL_CA_BUNDLE", "SSL_CERT_FILE"],
           environment: authorityFile.map { ["SSL_CERT_FILE": $0] } ?? environment
         )
-        common += [found.isFolder ? "--capath" : "--cacert", found.path]
+        common += [found.isDirectory ? "--capath" : "--cacert", found.path]
         authorities = found
       } catch {
         return (.unreachable(error.description), nil)
@@ -184,8 +185,8 @@ struct Download: Sendable {
     let proxy = ["https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"]
       .first { environment[$0]?.isEmpty == false }
     let port = parts.count == 2 ? Int(parts[1]) : 443
-    let shown: ShownCertificate? =
-      if proxy == nil, let port { await ShownCertificate.of(host: host, port: port) } else { nil }
+    let shown: PeerCertificate? =
+      if proxy == nil, let port { await PeerCertificate.of(host: host, port: port) } else { nil }
     return (errors.contains("subject name") ? .otherName : trustError).failure(
       host: host,
       shown: shown,

@@ -69,17 +69,17 @@ struct DownloadSite: Sendable {
     /// checksum file.
     func file(
       _ site: String,
-      _ folder: String,
+      _ directory: String,
       _ file: String,
       list: String? = nil,
       member: String? = nil
     ) -> Release {
-      let place = "\(base ?? site)/\(folder)"
+      let place = "\(base ?? site)/\(directory)"
       return Release(
         url: "\(place)/\(file)",
         checksums: [(.sha256, "\(place)/\(list ?? "\(file).sha256")")],
         pin: name.software.flatMap {
-          request.pins.pin(of: $0, on: architecture, url: "\(site)/\(folder)/\(file)")
+          request.pins.pin(of: $0, on: architecture, url: "\(site)/\(directory)/\(file)")
         },
         members: member.map { [name: $0] } ?? [:],
         names: [name]
@@ -167,7 +167,7 @@ struct DownloadSite: Sendable {
   ///
   /// Source: helm/helm, scripts/get-helm-4.
   func helm(for machine: OperatorMachine, pins: Pins = Pins()) -> Release {
-    let file = "helm-\(HelmProgram.version(pins))-\(machine).tar.gz"
+    let file = "helm-\(HelmBinary.version(pins))-\(machine).tar.gz"
     let url = "\(base ?? Self.helm)/\(file)"
     return Release(
       url: url,

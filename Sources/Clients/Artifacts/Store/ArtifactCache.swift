@@ -16,7 +16,7 @@ import Foundation
 /// entries, and a damaged record affects one file.
 struct ArtifactCache: Sendable {
   /// `programs` in the cache.
-  let folder: String
+  let directory: String
 
   /// The description of a file, and its status at that time.
   struct Record: Codable {
@@ -112,7 +112,7 @@ struct ArtifactCache: Sendable {
       throw error
     }
     if !name.isArchive { try ELFHeader.check(temporary, is: artifact.architecture, name: name) }
-    try LocalFile.makeFolder(path.parentFolder)
+    try LocalFile.makeDirectory(path.parentDirectory)
     guard chmod(temporary, name.isArchive ? 0o644 : 0o755) == 0 else {
       throw Failure(.state, "cannot set the mode of \(temporary)")
     }
@@ -131,10 +131,10 @@ struct ArtifactCache: Sendable {
   /// Returns all artifacts by path, except those whose file or record is missing or damaged.
   func list() -> [StoredArtifact] {
     var found: [StoredArtifact] = []
-    for release in LocalFile.names(in: folder) {
-      for architecture in LocalFile.names(in: "\(folder)/\(release)") {
-        for source in LocalFile.names(in: "\(folder)/\(release)/\(architecture)") {
-          let place = "\(folder)/\(release)/\(architecture)/\(source)"
+    for release in LocalFile.names(in: directory) {
+      for architecture in LocalFile.names(in: "\(directory)/\(release)") {
+        for source in LocalFile.names(in: "\(directory)/\(release)/\(architecture)") {
+          let place = "\(directory)/\(release)/\(architecture)/\(source)"
           for file in LocalFile.names(in: place) where file.hasSuffix(".json") {
             let path = "\(place)/\(file.dropLast(".json".count))"
             guard var artifact = record(at: path)?.artifact else { continue }
@@ -150,7 +150,8 @@ struct ArtifactCache: Sendable {
   /// Returns the artifacts that nobody has used since `date`, without the user's own files.
   func unused(since date: Date) -> [StoredArtifact] {
     list().filter { artifact in
-      guard artifact.path.hasPrefix(folder + "/"), let use = FileStatus(of: artifact.path + ".json")
+      guard artifact.path.hasPrefix(directory + "/"),
+        let use = FileStatus(of: artifact.path + ".json")
       else { return false }
       return Double(use.modified) / 1e9 < date.timeIntervalSince1970
     }
@@ -160,8 +161,8 @@ struct ArtifactCache: Sendable {
   func remove(_ artifact: StoredArtifact) throws {
     try LocalFile.remove(artifact.path + ".json")
     try LocalFile.remove(artifact.path)
-    var place = artifact.path.parentFolder
-    while place != folder, rmdir(place) == 0 { place = place.parentFolder }
+    var place = artifact.path.parentDirectory
+    while place != directory, rmdir(place) == 0 { place = place.parentDirectory }
   }
 
   func cachedPath(
@@ -189,7 +190,7 @@ struct ArtifactCache: Sendable {
       case .supplied: version
       }
     return
-      "\(folder)/\(release)/\(request.architecture.rawValue)/\(source.folderName)/\(name.rawValue)"
+      "\(directory)/\(release)/\(request.architecture.rawValue)/\(source.directoryName)/\(name.rawValue)"
   }
 
   func record(at path: String) -> Record? {
@@ -212,7 +213,7 @@ struct ArtifactCache: Sendable {
 
 extension String {
   /// The path up to the last slash.
-  var parentFolder: String { lastIndex(of: "/").map { String(self[..<$0]) } ?? "." }
+  var parentDirectory: String { lastIndex(of: "/").map { String(self[..<$0]) } ?? "." }
 
   /// The text as a file name, with underscores for characters that have a meaning in paths.
   var fileNameSafe: String {

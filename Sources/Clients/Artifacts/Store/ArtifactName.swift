@@ -48,7 +48,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let signingHelper = Self("aws_signing_helper")
   /// Gets ECR passwords for kubelets from 1.27 on.
   package static let ecrCredentialProvider = Self("ecr-credential-provider")
-  /// Renders charts on the operator's machine; see `HelmProgram`.
+  /// Renders charts on the operator's machine; see `HelmBinary`.
   package static let helm = Self("helm")
   /// The archives of sandboxes, which hosts unpack.
   package static let kata = Self("kata-static.tar.zst")
@@ -56,7 +56,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let gvisor = Self("gvisor.tar.zstd")
 
   /// The artifacts that all hosts need; hyperkube can provide the first five.
-  package static let hostPrograms: [Self] = [
+  package static let hostBinaries: [Self] = [
     .apiServer, .controllerManager, .scheduler, .kubelet, .proxy, .etcd, .bridge, .hostLocal,
     .loopback, .portmap, .pause, .busybox,
   ]
@@ -73,7 +73,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
 
   /// Whether a file in a user's directory takes precedence over a download, regardless of the order
   /// of sources.
-  var prefersFolders: Bool {
+  var prefersDirectories: Bool {
     [.flannel, .flannelPlugin, .kubeRouter, .crictl, .kata, .gvisor, .containerd, .runc].contains(
       family
     )

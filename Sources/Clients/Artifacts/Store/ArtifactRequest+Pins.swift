@@ -7,7 +7,7 @@ extension ArtifactRequest {
   /// Checks cached downloads, which may be older than their pins.
   /// - Throws: `Failure(.artifact)` if one has another digest.
   func requirePins(of stored: [ArtifactName: StoredArtifact]) throws {
-    for request in [self] + former {
+    for request in [self] + previous {
       for name in request.needed {
         guard let artifact = stored[name], let url = artifact.url, let found = artifact.published,
           artifact.version == request.version(of: name),
@@ -17,7 +17,7 @@ extension ArtifactRequest {
         throw pin.mismatch(
           of: "the cached \(url)",
           found: found.hex,
-          repair: "run `rm -r \(Shell.quote(artifact.path.parentFolder))` to fetch it again"
+          repair: "run `rm -r \(Shell.quote(artifact.path.parentDirectory))` to fetch it again"
         )
       }
     }

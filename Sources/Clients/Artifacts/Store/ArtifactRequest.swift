@@ -18,14 +18,14 @@ package struct ArtifactRequest: Sendable, Equatable {
   /// `1.31.7`; empty if the minor needs none.
   package var cloudProviderVersion: String
   package var needed: [ArtifactName]
-  package var needs = Need.files
+  package var needs = Requirement.files
   package var pins = Pins()
   /// The software that may fall back to a previous default version if no source has the current
   /// default.
   private var defaulted: Set<Software> = []
 
   /// Whether this machine needs the binaries themselves or only their digests.
-  package enum Need: Sendable {
+  package enum Requirement: Sendable {
     case files
     /// Only digests: hosts download the binaries or their archives themselves.
     case digests
@@ -39,7 +39,7 @@ package struct ArtifactRequest: Sendable, Equatable {
     pauseReference: String,
     authenticatorVersion: String = "",
     cloudProviderVersion: String = "",
-    needed: [ArtifactName] = ArtifactName.hostPrograms
+    needed: [ArtifactName] = ArtifactName.hostBinaries
   ) {
     self.version = version
     self.architecture = architecture
@@ -83,11 +83,11 @@ package struct ArtifactRequest: Sendable, Equatable {
   }
 
   /// The requests for the releases that earlier versions of Kubewright used, newest first.
-  var former: [Self] {
+  var previous: [Self] {
     var requests: [Self] = []
     for software in self.software where defaulted.contains(software) {
       guard let fact = software.fact else { continue }
-      for release in Catalog.standard.formerValues(fact, at: version.minor) {
+      for release in Catalog.standard.previousValues(fact, at: version.minor) {
         var older: Pins = pins
         older.versions[software.rawValue] = release
         let names: [ArtifactName] = needed.filter { $0.software == software }

@@ -10,7 +10,7 @@ package enum ArtifactSource: Sendable, Equatable {
   case mirror(String)
   /// A directory of binaries (`ARCH/NAME` or `NAME`) and image archives (`ARCH/images` or `images`),
   /// which are used in place.
-  case folder(String)
+  case directory(String)
   /// A file that `kubewright artifacts bundle` wrote.
   case bundle(String)
   /// The running kubewright binary, by path, for hosts that need one.
@@ -26,7 +26,7 @@ package enum ArtifactSource: Sendable, Equatable {
     switch self {
     case .published: "published"
     case .mirror(let base): "mirror \(base)"
-    case .folder(let path): "folder \(path)"
+    case .directory(let path): "folder \(path)"
     case .bundle(let path): "bundle \(path)"
     case .own: "this program"
     case .build: "build"
@@ -34,11 +34,11 @@ package enum ArtifactSource: Sendable, Equatable {
   }
 
   /// The source's directory in the cache.
-  var folderName: String {
+  var directoryName: String {
     switch self {
     case .published: "published"
     case .mirror(let base): "mirror-\(Digest(of: base).short)"
-    case .folder(let path): "folder-\(Digest(of: path).short)"
+    case .directory(let path): "folder-\(Digest(of: path).short)"
     case .bundle(let path): "bundle-\(Digest(of: path).short)"
     case .own(let path): "own-\(Digest(of: path).short)"
     // A higher number makes the next run build everything again.
@@ -53,7 +53,7 @@ package enum ArtifactSource: Sendable, Equatable {
     case .published: name.family != .image && name.family != .supplied
     case .mirror: name.family != .supplied
     case .build: [.kubernetes, .etcd, .networkPlugins, .image].contains(name.family)
-    case .folder, .bundle: true
+    case .directory, .bundle: true
     case .own: name == .kubewright
     }
   }

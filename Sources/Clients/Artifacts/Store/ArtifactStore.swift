@@ -26,10 +26,10 @@ package struct ArtifactStore: Sendable {
   package init(cache: String, own: String? = nil) {
     self.cache = cache.absolutePath
     self.own = own
-    download = Download(folder: "\(self.cache)/partial")
+    download = Download(directory: "\(self.cache)/partial")
   }
 
-  var artifactCache: ArtifactCache { ArtifactCache(folder: "\(cache)/programs") }
+  var artifactCache: ArtifactCache { ArtifactCache(directory: "\(cache)/programs") }
 
   /// Returns everything in the cache, sorted by path.
   package func list() -> [StoredArtifact] {
@@ -71,13 +71,13 @@ package struct ArtifactStore: Sendable {
     guard sources.areDefault else {
       return try await ensure(request, cached: all, asked: all, progress: progress)
     }
-    var programs = request
-    programs.needed.removeAll { $0.family == .image }
+    var binaries = request
+    binaries.needed.removeAll { $0.family == .image }
     let canBuild =
       request.version.minor == ArtifactSource.debianMinor
       || artifactCache.find(.kubelet, request, from: .build) != nil
     let asked = all.filter { canBuild || $0 != .build }
-    let stored = try await ensure(programs, cached: all, asked: asked, progress: progress)
+    let stored = try await ensure(binaries, cached: all, asked: asked, progress: progress)
     // Nodes pull the real images, unless even Kubernetes had to be built.
     guard stored[.kubelet]?.source == ArtifactSource.build.label else { return stored }
     return try await ensure(request, cached: all, asked: all, progress: progress)
@@ -117,13 +117,13 @@ package struct ArtifactStore: Sendable {
       var result = try await gather(request, from: asked)
       // A cache or a mirror without internet access has only the releases that it was filled with.
       let mirrors = asked.filter { if case .mirror = $0 { true } else { false } }
-      for var former in request.former {
-        former.needed.removeAll { result.stored[$0] != nil }
-        let older = try await gather(former, from: mirrors).stored
-        for name in former.needed where older[name] != nil && !name.isOptional {
+      for var previous in request.previous {
+        previous.needed.removeAll { result.stored[$0] != nil }
+        let older = try await gather(previous, from: mirrors).stored
+        for name in previous.needed where older[name] != nil && !name.isOptional {
           await progress(
             .note(
-              "hosts get the older \(name.rawValue) \(former.version(of: name)): no source has "
+              "hosts get the older \(name.rawValue) \(previous.version(of: name)): no source has "
                 + request.version(of: name)
             )
           )
@@ -200,7 +200,7 @@ package struct ArtifactStore: Sendable {
     case .published, .mirror:
       return try await downloader(for: source, progress: progress)?.fetch(names, request)
         ?? SourceResult()
-    case .folder, .own, .bundle:
+    case .directory, .own, .bundle:
       // Every usable file has been found already.
       let faults = names.map { artifactCache.faults(of: $0, request, in: source) }
       let absent = zip(names, faults).filter(\.1.isEmpty).map(\.0.rawValue)
@@ -239,7 +239,7 @@ package struct ArtifactStore: Sendable {
     switch source {
     case .published: site = publishedSite
     case .mirror(let base): site = try DownloadSite(mirror: base)
-    case .folder, .own, .bundle, .build: return nil
+    case .directory, .own, .bundle, .build: return nil
     }
     return ArtifactDownloader(
       site: site,
@@ -265,7 +265,7 @@ package struct ArtifactStore: Sendable {
 extension ArtifactSource {
   /// The same source with an absolute path.
   var resolved: Self {
-    if case .folder(let path) = self { .folder(path.absolutePath) } else { self }
+    if case .directory(let path) = self { .directory(path.absolutePath) } else { self }
   }
 }
 

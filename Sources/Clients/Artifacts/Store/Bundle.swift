@@ -31,23 +31,23 @@ struct Bundle: Sendable {
 
   /// Writes `files`, which have their paths in the bundle as keys and those on this machine as values.
   func write(_ files: [String: String], work: String) async throws {
-    let folder = "\(work)/bundle-\(getpid())"
-    try LocalFile.remove(folder)
+    let directory = "\(work)/bundle-\(getpid())"
+    try LocalFile.remove(directory)
     var items: [Item] = []
     for (name, source) in files.sorted(by: { $0.key < $1.key }) {
-      try LocalFile.makeFolder("\(folder)/\(name)".parentFolder)
-      try LocalFile.link("\(folder)/\(name)", to: source)
+      try LocalFile.makeDirectory("\(directory)/\(name)".parentDirectory)
+      try LocalFile.link("\(directory)/\(name)", to: source)
       items.append(Item(path: name, digest: try LocalFile.digest(of: source)))
     }
-    try LocalFile.write(Array(try JSONEncoder().encode(items)), to: "\(folder)/\(Self.list)")
+    try LocalFile.write(Array(try JSONEncoder().encode(items)), to: "\(directory)/\(Self.list)")
     _ = try await Tool.output(
       "tar",
-      ["-chf", "\(path).part", "-C", folder, Self.list]
-        + LocalFile.names(in: folder)
+      ["-chf", "\(path).part", "-C", directory, Self.list]
+        + LocalFile.names(in: directory)
         .filter { $0 != Self.list },
       purpose: "packing \(path)"
     )
-    try LocalFile.remove(folder)
+    try LocalFile.remove(directory)
     try LocalFile.settle("\(path).part", at: path)
   }
 
@@ -58,8 +58,8 @@ struct Bundle: Sendable {
       throw Failure(.artifact, "cannot read the bundle \(path)", remedy: "correct its path")
     }
     let place = "\(cache)/bundles/\(Digest(of: path).short)"
-    let folder = "\(place)/\(status.size)-\(status.modified)" + (digest.map { "-\($0)" } ?? "")
-    if LocalFile.exists(folder) { return folder }
+    let directory = "\(place)/\(status.size)-\(status.modified)" + (digest.map { "-\($0)" } ?? "")
+    if LocalFile.exists(directory) { return directory }
     if let digest, case let found = try LocalFile.digest(of: path), found != digest {
       throw Failure(
         .artifact,
@@ -72,7 +72,7 @@ struct Bundle: Sendable {
     // Only the latest copy of a bundle stays.
     try LocalFile.remove(place)
     let part = "\(place)/part"
-    try LocalFile.makeFolder(part)
+    try LocalFile.makeDirectory(part)
     do {
       _ = try await Tool.output(
         "tar",
@@ -92,24 +92,26 @@ struct Bundle: Sendable {
       throw failure
     }
     try check(part)
-    try LocalFile.move(part, to: folder)
-    return folder
+    try LocalFile.move(part, to: directory)
+    return directory
   }
 
   /// Checks that the unpacked files are exactly those of the list.
-  private func check(_ folder: String) throws {
+  private func check(_ directory: String) throws {
     func fault(_ why: String) -> Failure {
       Failure(.artifact, "the bundle \(path) is damaged", why: why, remedy: "copy it again")
     }
-    guard let bytes = try? LocalFile.read("\(folder)/\(Self.list)"),
+    guard let bytes = try? LocalFile.read("\(directory)/\(Self.list)"),
       let items = try? JSONDecoder().decode([Item].self, from: Data(bytes))
     else { throw fault("it has no list of contents") }
     let listed = Set(items.map(\.path) + [Self.list])
-    let found = try FileManager.default.subpathsOfDirectory(atPath: folder)
-      .filter { FileStatus(of: "\(folder)/\($0)") != nil || LocalFile.isLink("\(folder)/\($0)") }
-    guard Set(found) == listed, !found.contains(where: { LocalFile.isLink("\(folder)/\($0)") })
+    let found = try FileManager.default.subpathsOfDirectory(atPath: directory)
+      .filter {
+        FileStatus(of: "\(directory)/\($0)") != nil || LocalFile.isLink("\(directory)/\($0)")
+      }
+    guard Set(found) == listed, !found.contains(where: { LocalFile.isLink("\(directory)/\($0)") })
     else { throw fault("its files do not match its list of contents") }
-    for item in items where try LocalFile.digest(of: "\(folder)/\(item.path)") != item.digest {
+    for item in items where try LocalFile.digest(of: "\(directory)/\(item.path)") != item.digest {
       throw fault("\(item.path) does not match its listed digest")
     }
   }
@@ -128,13 +130,13 @@ extension ArtifactStore {
     var contents: [String: String] = [:]
     for (name, source) in others { contents["\(release)/\(name)"] = source }
     for (architecture, found) in files {
-      let folder = "\(release)/\(architecture.rawValue)"
+      let directory = "\(release)/\(architecture.rawValue)"
       for artifact in found.stored {
-        contents["\(folder)/\(artifact.name.rawValue)"] = artifact.path
+        contents["\(directory)/\(artifact.name.rawValue)"] = artifact.path
       }
       for image in found.images {
         let name = image.references.first?.fileName ?? image.digest.short
-        contents["\(folder)/images/\(name).tar"] = image.path
+        contents["\(directory)/images/\(name).tar"] = image.path
       }
     }
     try await Bundle(path: path.absolutePath).write(contents, work: "\(cache)/work")
@@ -150,8 +152,8 @@ extension ArtifactStore {
         opened.append(source.resolved)
         continue
       }
-      let folder = try await Bundle(path: path.absolutePath).unpacked(in: cache)
-      opened.append(.folder("\(folder)/\(release)"))
+      let directory = try await Bundle(path: path.absolutePath).unpacked(in: cache)
+      opened.append(.directory("\(directory)/\(release)"))
     }
     return opened
   }

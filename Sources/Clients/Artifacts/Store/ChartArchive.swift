@@ -37,7 +37,7 @@ extension ArtifactStore {
     release: KubernetesVersion,
     sources: [ArtifactSource],
     progress: @escaping ArtifactEventSink,
-    pull: (_ folder: String) async throws -> Void
+    pull: (_ directory: String) async throws -> Void
   ) async throws -> String {
     let kept = "\(cache)/\(archive.member)"
     let bundled = supplied([archive.member], in: try await opened(sources, for: release))
@@ -49,16 +49,16 @@ extension ArtifactStore {
       let stage = "fetch \(archive.title)"
       let start = ContinuousClock.now
       await progress(.started(stage: stage))
-      let folder = "\(cache)/work/chart"
-      try LocalFile.remove(folder)
-      try LocalFile.makeFolder(folder)
-      try await pull(folder)
-      guard let name = LocalFile.names(in: folder).first(where: { $0.hasSuffix(".tgz") }) else {
+      let directory = "\(cache)/work/chart"
+      try LocalFile.remove(directory)
+      try LocalFile.makeDirectory(directory)
+      try await pull(directory)
+      guard let name = LocalFile.names(in: directory).first(where: { $0.hasSuffix(".tgz") }) else {
         throw Failure(.artifact, "cannot fetch \(archive.title)", why: "helm wrote no archive")
       }
-      let found = try LocalFile.digest(of: "\(folder)/\(name)")
+      let found = try LocalFile.digest(of: "\(directory)/\(name)")
       if let digest = archive.digest, digest != found {
-        try LocalFile.remove(folder)
+        try LocalFile.remove(directory)
         throw Failure(
           .artifact,
           "\(archive.title) does not match its digest in the spec",
@@ -67,7 +67,7 @@ extension ArtifactStore {
         )
       }
       if archive.digest == nil, let known, known != found {
-        try LocalFile.remove(folder)
+        try LocalFile.remove(directory)
         throw Failure(
           .artifact,
           "\(archive.title) does not match the digest that Kubewright pins",
@@ -75,8 +75,8 @@ extension ArtifactStore {
           remedy: "if you trust this chart, set `version` and `digest` in its entry in spec.charts"
         )
       }
-      try LocalFile.makeFolder(kept.parentFolder)
-      try LocalFile.settle("\(folder)/\(name)", at: kept)
+      try LocalFile.makeDirectory(kept.parentDirectory)
+      try LocalFile.settle("\(directory)/\(name)", at: kept)
       await progress(.finished(stage: stage, seconds: (.now - start) / .seconds(1)))
       return kept
     }

@@ -13,7 +13,7 @@ import Foundation
 /// Reads, writes and moves files of the cache; readers never see a partial file.
 enum LocalFile {
   /// Creates the directory `path` and its parents.
-  static func makeFolder(_ path: String) throws {
+  static func makeDirectory(_ path: String) throws {
     do {
       try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
     } catch {
@@ -143,7 +143,7 @@ enum CacheLock {
     progress: ArtifactEventSink,
     _ body: () async throws -> Result
   ) async throws -> Result {
-    try LocalFile.makeFolder(cache)
+    try LocalFile.makeDirectory(cache)
     var hasSaid = false
     return try await FileLock.hold("\(cache)/lock") {
       if !hasSaid {

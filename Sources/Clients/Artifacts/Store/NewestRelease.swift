@@ -11,7 +11,7 @@ extension ArtifactStore {
     sources: [ArtifactSource],
     progress: @escaping ArtifactEventSink
   ) async throws -> KubernetesVersion {
-    var obstacles: [String] = []
+    var blockers: [String] = []
     for source in sources {
       if let site = try downloader(for: source, progress: progress)?.site {
         let url = site.newestPatch(of: minor)
@@ -19,7 +19,7 @@ extension ArtifactStore {
         let version = KubernetesVersion(String(text.prefix { !$0.isWhitespace }))
         if outcome == .done, let version, version.minor == minor { return version }
         if outcome != .absent {
-          obstacles.append("\(url): \(outcome.reason ?? "it names no release of \(minor)")")
+          blockers.append("\(url): \(outcome.reason ?? "it names no release of \(minor)")")
         }
       } else if source == .build, !sources.areDefault || minor == ArtifactSource.debianMinor {
         let version = try await builder(progress: progress).version()
@@ -31,10 +31,10 @@ extension ArtifactStore {
     }
     throw Failure(
       .artifact,
-      obstacles.isEmpty
+      blockers.isEmpty
         ? "no source has a release of Kubernetes \(minor)"
         : "cannot ask for the newest release of Kubernetes \(minor) "
-          + "(\(obstacles.joined(separator: "; ")))",
+          + "(\(blockers.joined(separator: "; ")))",
       remedy: "set spec.kubernetes.version to a complete version, such as v1.20.2"
     )
   }

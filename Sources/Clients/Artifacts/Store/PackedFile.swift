@@ -37,17 +37,19 @@ extension ArtifactStore {
   {
     let isCompressed = compressing && !Self.isCompressed(path)
     let all = "\(cache)/pieces"
-    let folder = "\(all)/\(digest.hex)" + (isCompressed ? ".gz" : "")
-    if utimes(folder, nil) != 0 {
-      try LocalFile.makeFolder(all)
+    let directory = "\(all)/\(digest.hex)" + (isCompressed ? ".gz" : "")
+    if utimes(directory, nil) != 0 {
+      try LocalFile.makeDirectory(all)
       Self.removeUnused(in: all)
-      try await Self.cut(path, into: folder, compressing: isCompressed)
+      try await Self.cut(path, into: directory, compressing: isCompressed)
     }
-    let pieces = try LocalFile.names(in: folder).map { name in
+    let pieces = try LocalFile.names(in: directory).map { name in
       guard let digest = Values.Digest(hex: String(name.suffix(64))),
-        let status = FileStatus(of: "\(folder)/\(name)")
-      else { throw Failure(.state, "\(folder) is damaged", remedy: "rm -r \(Shell.quote(folder))") }
-      return PackedFile.Piece(path: "\(folder)/\(name)", digest: digest, size: status.size)
+        let status = FileStatus(of: "\(directory)/\(name)")
+      else {
+        throw Failure(.state, "\(directory) is damaged", remedy: "rm -r \(Shell.quote(directory))")
+      }
+      return PackedFile.Piece(path: "\(directory)/\(name)", digest: digest, size: status.size)
     }
     return PackedFile(pieces: pieces, isCompressed: isCompressed)
   }
@@ -55,13 +57,13 @@ extension ArtifactStore {
   /// Removes the pieces of a file, for example because they did not reassemble into that file.
   package func discard(_ packed: PackedFile) {
     guard let first = packed.pieces.first else { return }
-    try? LocalFile.remove(first.path.parentFolder)
+    try? LocalFile.remove(first.path.parentDirectory)
   }
 
   /// Writes the pieces under a temporary name, because another run may do the same.
-  private static func cut(_ path: String, into folder: String, compressing: Bool) async throws {
-    let work = "\(folder).\(UUID().uuidString)"
-    try LocalFile.makeFolder(work)
+  private static func cut(_ path: String, into directory: String, compressing: Bool) async throws {
+    let work = "\(directory).\(UUID().uuidString)"
+    try LocalFile.makeDirectory(work)
     defer { try? LocalFile.remove(work) }
     // The fastest level keeps up with a link of about 100 Mbit/s, and its files are an eighth
     // larger. A pipe hides gzip's exit code, so a file reports its failure.
@@ -70,7 +72,7 @@ extension ArtifactStore {
     _ = try await Tool.output(
       "sh",
       ["-c", compressing ? "\(gzip) | \(split) && [ ! -e failed ]" : #"\#(split) "$0""#, path],
-      folder: work,
+      directory: work,
       purpose: "packing \(path)"
     )
     for name in LocalFile.names(in: work) {
@@ -78,19 +80,19 @@ extension ArtifactStore {
       try LocalFile.move("\(work)/\(name)", to: "\(work)/\(name).\(digest.hex)")
     }
     do {
-      try LocalFile.move(work, to: folder)
-    } catch  where LocalFile.exists(folder) {
+      try LocalFile.move(work, to: directory)
+    } catch  where LocalFile.exists(directory) {
       return
     }
   }
 
-  private static func removeUnused(in folder: String) {
-    for name in LocalFile.names(in: folder) {
+  private static func removeUnused(in directory: String) {
+    for name in LocalFile.names(in: directory) {
       var status = stat()
-      guard stat("\(folder)/\(name)", &status) == 0,
+      guard stat("\(directory)/\(name)", &status) == 0,
         Int(Date().timeIntervalSince1970) - status.modified / 1_000_000_000 > piecesLifetime
       else { continue }
-      try? LocalFile.remove("\(folder)/\(name)")
+      try? LocalFile.remove("\(directory)/\(name)")
     }
   }
 

@@ -32,7 +32,7 @@ extension ArtifactStore {
         remedy: "check the new content, and then set the new digest in the spec"
       )
     }
-    try LocalFile.makeFolder("\(cache)/pinned")
+    try LocalFile.makeDirectory("\(cache)/pinned")
     try LocalFile.settle(path, at: kept)
     return bytes
   }

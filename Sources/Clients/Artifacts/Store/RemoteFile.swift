@@ -25,9 +25,9 @@ struct RemoteFile: Sendable {
   /// This file and the other files from the same download.
   var withSiblings: [RemoteFile] {
     guard artifact.member != nil else { return [self] }
-    let folder = artifact.path.parentFolder
-    let names: [String] = LocalFile.names(in: folder).filter { $0.hasSuffix(".member") }
-    let all = names.compactMap { RemoteFile(at: "\(folder)/\($0.dropLast(".member".count))") }
+    let directory = artifact.path.parentDirectory
+    let names: [String] = LocalFile.names(in: directory).filter { $0.hasSuffix(".member") }
+    let all = names.compactMap { RemoteFile(at: "\(directory)/\($0.dropLast(".member".count))") }
     return all.filter { $0.url == url }
   }
 
@@ -45,7 +45,7 @@ struct RemoteFile: Sendable {
   }
 
   func write() throws {
-    try LocalFile.makeFolder(artifact.path.parentFolder)
+    try LocalFile.makeDirectory(artifact.path.parentDirectory)
     try LocalFile.write(Array(JSONEncoder().encode(artifact)), to: note)
   }
 
@@ -118,15 +118,15 @@ extension ArtifactStore {
     let digest = try LocalFile.digest(of: path)
     for file in files { try file.require(digest) }
     let members: [String] = files.compactMap(\.artifact.member)
-    let folder = try await ArtifactDownloader.unpack(
+    let directory = try await ArtifactDownloader.unpack(
       members,
       of: path,
       from: url,
       below: "\(cache)/work"
     )
     for (file, member) in zip(files, members) {
-      _ = try artifactCache.put("\(folder)/\(member)", as: file.artifact)
+      _ = try artifactCache.put("\(directory)/\(member)", as: file.artifact)
     }
-    try LocalFile.remove(folder)
+    try LocalFile.remove(directory)
   }
 }

@@ -36,6 +36,6 @@ struct SourceOrder: Sendable {
   }
 
   func ordered(for name: ArtifactName) -> [ArtifactSource] {
-    sources.filter { if case .folder = $0 { name.prefersFolders } else { false } } + sources
+    sources.filter { if case .directory = $0 { name.prefersDirectories } else { false } } + sources
   }
 }

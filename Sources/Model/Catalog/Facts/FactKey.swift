@@ -95,7 +95,7 @@ package enum FactKey: String, Sendable, CaseIterable {
   case traefikChart
   case gatewayAPIChart
   /// The chart that `init --from` writes if `calicoChart` is empty; empty if none is known.
-  case formerCalicoChart
+  case previousCalicoChart = "formerCalicoChart"
 }
 
 /// A value that holds from one minor of Kubernetes 1 until the next step.
@@ -103,7 +103,7 @@ struct FactStep: Sendable {
   let since: Int
   let value: String
   /// The values that earlier versions of Kubewright used, newest first.
-  let former: [String]
+  let previous: [String]
   let source: String
 }
 
@@ -127,9 +127,9 @@ extension FactKey {
       if line.hasPrefix(" ") {
         let since = Int(words[0].dropFirst("1.".count)) ?? 0
         let value = words.count > 1 ? words[1] : ""
-        let former: [String] = Array(words.dropFirst(3))
+        let previous: [String] = Array(words.dropFirst(3))
         table[fact, default: []].append(
-          FactStep(since: since, value: value, former: former, source: source ?? usual)
+          FactStep(since: since, value: value, previous: previous, source: source ?? usual)
         )
       } else {
         (fact, usual) = (words[0], source ?? "")

@@ -19,7 +19,7 @@ package enum Feature: String, Sendable, CaseIterable {
   /// RuntimeClass objects are served without a CRD.
   case runtimeClass
   /// The API server accepts dry-run requests (dryRun); 1.11 would apply them.
-  case trialRequests
+  case serverDryRun = "trialRequests"
   /// Server-side apply works reliably.
   case serverSideApply
   /// The kubelet requests a serving certificate (serverTLSBootstrap) without a feature gate.
@@ -88,7 +88,7 @@ package enum Feature: String, Sendable, CaseIterable {
   /// An audit policy can have the versions v1alpha1 and v1beta1.
   case auditBetaVersions
   /// kube-proxy needs the conntrack binary.
-  case conntrackProgram
+  case conntrackBinary = "conntrackProgram"
   /// kube-proxy's nftables mode works without a feature gate.
   case nftablesProxy
   /// The kubelet logs in to ECR by itself.

@@ -31,7 +31,7 @@ extension Preset {
     // cilium/cilium#48778
     needsBTF: true,
     architectures: [.amd64, .arm64],
-    remains: Remains(
+    remains: NodeLeftovers(
       interfaces: ["cilium_*", "lxc_health"],
       chainPrefixes: ["CILIUM_", "OLD_CILIUM_"],
       // Keep Cilium's BPF maps: without them, the BPF programs on the host's interfaces drop
@@ -82,7 +82,7 @@ extension Preset {
     ports: [.tcp(179, "BGP"), .tcp(5473, "Typha"), .tunnel(4789, "VXLAN")],
     oldestKernel: Minor(5, 10),
     unmanagedInterfaces: ["cali*", "tunl*", "*.calico", "*.cali"],
-    remains: Remains(
+    remains: NodeLeftovers(
       interfaces: ["vxlan.calico", "vxlan-v6.calico", "wireguard.cali", "wg-v6.cali"],
       chainPrefixes: ["cali-"],
       nftTables: ["calico", "calico-arp"],

@@ -28,7 +28,7 @@ package struct Preset: Sendable {
   package var architectures: [Architecture]?
   /// The interfaces that NetworkManager must leave alone, as patterns.
   package var unmanagedInterfaces: [String] = []
-  package var remains = Remains()
+  package var remains = NodeLeftovers()
   package var outages: [Outage] = []
 
   /// The API path, below `namespaces`, of the workload that shows the running version, if no chart
@@ -101,7 +101,7 @@ package struct Preset: Sendable {
   }
 
   /// The leftovers of the preset's pods on a node, which `reset` removes.
-  package struct Remains: Sendable {
+  package struct NodeLeftovers: Sendable {
     package var interfaces: [String] = []
     package var chainPrefixes: [String] = []
     package var nftTables: [String] = []

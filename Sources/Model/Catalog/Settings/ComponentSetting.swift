@@ -57,7 +57,7 @@ package struct ComponentSetting: Sendable, Equatable {
 extension SettingNames {
   /// Creates the flags of a component, such as `etcd` or `kube-apiserver`.
   package init?(flagsOf component: String) {
-    if let server = ServerProgram(rawValue: component) {
+    if let server = KubernetesComponent(rawValue: component) {
       self = .flags(server)
     } else if component == "etcd" {
       self = .etcdFlags
@@ -80,7 +80,7 @@ extension SettingNames {
   }
 }
 
-extension ServerProgram {
+extension KubernetesComponent {
   /// The kind of the component's configuration file; nil if the component has only flags.
   package var configKind: ConfigKind? {
     switch self {

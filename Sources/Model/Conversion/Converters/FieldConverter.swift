@@ -21,7 +21,7 @@ enum FieldConverter {
     at path: SpecPath,
     usual: JSONValue? = nil,
     except others: String...,
-    in draft: inout Draft
+    in draft: inout SpecDraft
   ) {
     for (key, field) in source?.members ?? [] where !others.contains(key) && !field.node.isNull {
       if let value = usual?[key], draft.same(field, as: value) { continue }
@@ -34,7 +34,7 @@ enum FieldConverter {
     _ field: Source,
     at path: SpecPath,
     usual: JSONValue?,
-    in draft: inout Draft
+    in draft: inout SpecDraft
   ) {
     if key == "evictionHard", field.isEmpty {
       return draft.leaveOut(

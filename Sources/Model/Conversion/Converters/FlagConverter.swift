@@ -8,25 +8,29 @@ enum FlagConverter {
   /// Sets flags, using the dedicated spec key where a flag has one.
   ///
   /// `host` is the host, group or defaults for a kubelet.
-  static func set(flags: [Flag], of program: SpecPath, host: SpecPath? = nil, in draft: inout Draft)
-  {
+  static func set(
+    flags: [Flag],
+    of component: SpecPath,
+    host: SpecPath? = nil,
+    in draft: inout SpecDraft
+  ) {
     setOIDC(flags, in: &draft)
     NetworkConverter.setNodePrefix(flags, in: &draft)
     for flag in flags
     where !flag.name.hasPrefix("oidc-") && !flag.name.hasPrefix(NetworkConverter.maskFlag) {
-      if MetricsConverter.opensMetrics(flag, of: program) {
+      if MetricsConverter.opensMetrics(flag, of: component) {
         MetricsConverter.openMetrics(flag.source, in: &draft)
         continue
       }
       if let host, setNodeKey(flag, host, in: &draft) { continue }
       if setClusterKey(flag, in: &draft) {
-        if host != nil { draft.remark(flag.source, Draft.oneValue) }
+        if host != nil { draft.remark(flag.source, SpecDraft.oneValue) }
         continue
       }
       let values = flags.filter { $0.name == flag.name }.map(\.value)
-      let value = values.count > 1 ? .strings(values) : Draft.scalar(flag.value)
-      draft.set(program["flags"][flag.name], value, from: flag.source)
-      if let file = NamedHostFile(flag, of: program) {
+      let value = values.count > 1 ? .strings(values) : SpecDraft.scalar(flag.value)
+      draft.set(component["flags"][flag.name], value, from: flag.source)
+      if let file = NamedHostFile(flag, of: component) {
         draft.warn(flag.source, "names a file on the old hosts")
         draft.namedHostFiles.append(file)
       }
@@ -34,23 +38,25 @@ enum FlagConverter {
   }
 
   private static let keysOfFlags = [
-    "node-cidr-mask-size": Draft.network["nodePrefix"],
-    "service-account-issuer": Draft.controlPlane["tokenIssuer"],
+    "node-cidr-mask-size": SpecDraft.network["nodePrefix"],
+    "service-account-issuer": SpecDraft.controlPlane["tokenIssuer"],
     "cloud-provider": SpecPath("kubernetes", "cloudProvider"),
     "audit-log-maxage": SpecPath("audit", "maxAge"),
     "audit-log-maxbackup": SpecPath("audit", "maxBackup"),
     "audit-log-maxsize": SpecPath("audit", "maxSize"),
   ]
 
-  private static func setClusterKey(_ flag: Flag, in draft: inout Draft) -> Bool {
+  private static func setClusterKey(_ flag: Flag, in draft: inout SpecDraft) -> Bool {
     switch flag.name {
     case "feature-gates":
       for (gate, value) in flag.pairs {
-        set(gate: gate, Draft.scalar(value), from: flag.source, in: &draft)
+        set(gate: gate, SpecDraft.scalar(value), from: flag.source, in: &draft)
       }
     case "enable-admission-plugins", "disable-admission-plugins":
       let key = flag.name.hasPrefix("enable") ? "admissionPlugins" : "disabledAdmissionPlugins"
-      for name in flag.list { draft.add(Draft.controlPlane[key], .string(name), from: flag.source) }
+      for name in flag.list {
+        draft.add(SpecDraft.controlPlane[key], .string(name), from: flag.source)
+      }
     case "service-node-port-range":
       NetworkConverter.set(nodePorts: flag.value, from: flag.source, in: &draft)
     case "audit-log-path" where !ToolPaths.warnings(in: flag.value).isEmpty:
@@ -58,19 +64,24 @@ enum FlagConverter {
     case "audit-policy-file": setFile(SpecPath("audit", "policyFile"), flag, in: &draft)
     default:
       guard let path = keysOfFlags[flag.name] else { return false }
-      draft.set(path, Draft.scalar(flag.value), from: flag.source)
+      draft.set(path, SpecDraft.scalar(flag.value), from: flag.source)
     }
     return true
   }
 
-  private static func setNodeKey(_ flag: Flag, _ host: SpecPath, in draft: inout Draft) -> Bool {
+  private static func setNodeKey(_ flag: Flag, _ host: SpecPath, in draft: inout SpecDraft) -> Bool
+  {
     switch flag.name {
     case "node-ip": draft.set(host["nodeIP"], .string(flag.value), from: flag.source, .kept)
     case "hostname-override": draft.set(host["name"], .string(flag.value), from: flag.source, .kept)
     case "fail-swap-on" where flag.value == "false":
       draft.set(host["system"]["swap"], "keep", from: flag.source)
     case "max-pods":
-      draft.set(host["kubelet"]["config"]["maxPods"], Draft.scalar(flag.value), from: flag.source)
+      draft.set(
+        host["kubelet"]["config"]["maxPods"],
+        SpecDraft.scalar(flag.value),
+        from: flag.source
+      )
     case "eviction-hard" where flag.list.allSatisfy({ $0.contains("<") }):
       for (signal, least) in flag.list.map({ Flag.pair($0.replacing("<", with: "=")) }) {
         draft.set(
@@ -90,12 +101,13 @@ enum FlagConverter {
     return true
   }
 
-  static func set(gate: String, _ value: JSONValue, from source: Source, in draft: inout Draft) {
+  static func set(gate: String, _ value: JSONValue, from source: Source, in draft: inout SpecDraft)
+  {
     draft.set(SpecPath("kubernetes", "featureGates", gate), value, from: source)
   }
 
   /// Sets a key for a file beside the spec, from a flag that names a file on the hosts.
-  private static func setFile(_ path: SpecPath, _ flag: Flag, in draft: inout Draft) {
+  private static func setFile(_ path: SpecPath, _ flag: Flag, in draft: inout SpecDraft) {
     let name = String(flag.value.split(separator: "/").last ?? "")
     draft.set(path, .string(name), from: flag.source)
     draft.remark(
@@ -108,10 +120,10 @@ enum FlagConverter {
   /// stay the same.
   ///
   /// Source: the help of kube-apiserver for --oidc-username-prefix.
-  private static func setOIDC(_ flags: [Flag], in draft: inout Draft) {
+  private static func setOIDC(_ flags: [Flag], in draft: inout SpecDraft) {
     func flag(_ name: String) -> Flag? { flags.last { $0.name == "oidc-\(name)" } }
     guard let issuer = flag("issuer-url") else { return }
-    let oidc = Draft.controlPlane["oidc"]
+    let oidc = SpecDraft.controlPlane["oidc"]
     let usual = flag("username-claim")?.value == "email" ? "" : issuer.value + "#"
     let keys: [(String, String, String?)] = [
       ("issuer-url", "issuerURL", nil), ("client-id", "clientID", nil),

@@ -5,7 +5,7 @@ import YAML
 /// Reads flags from the input; a flag that the caller does not convert gets a warning.
 enum FlagReader {
   /// Returns the flags of a mapping, or of a list of `name=value` or `{name: …, value: …}`.
-  static func flags(in source: Source?, _ draft: inout Draft) -> [Flag] {
+  static func flags(in source: Source?, _ draft: inout SpecDraft) -> [Flag] {
     var flags: [Flag] = []
     for (name, value) in source?.members ?? [] where !value.node.isNull {
       guard let text = value.node.text else { continue }
@@ -24,7 +24,7 @@ enum FlagReader {
   }
 
   /// Returns the flags of a command line, in one text or in a list: `--a=1 --b 2 --c="--d=3 --e"`.
-  static func flags(inWords source: Source?, _ draft: inout Draft) -> [Flag] {
+  static func flags(inWords source: Source?, _ draft: inout SpecDraft) -> [Flag] {
     var words: [(text: String, source: Source)] = []
     for item in source?.items ?? [] {
       for word in Self.words(item.text ?? "") { words.append((word, item)) }
@@ -34,7 +34,7 @@ enum FlagReader {
     while let word = rest.popFirst() {
       let (index, place) = (rest.startIndex, word.source)
       if !word.text.hasPrefix("-") {
-        draft.ledger.divide(
+        draft.sourceSettings.divide(
           place,
           into: place.piece(index, word.text, named: "an argument that is not a flag")
         )
@@ -54,12 +54,12 @@ enum FlagReader {
 
   /// Returns the names in a list or between commas; warnings quote them, so they must not be
   /// secrets.
-  static func names(in source: Source?, _ draft: inout Draft) -> [Source] {
+  static func names(in source: Source?, _ draft: inout SpecDraft) -> [Source] {
     var names: [Source] = []
     for item in source?.items ?? [] {
       for name in Flag(name: "", value: item.text ?? "", source: item).list {
         let piece = item.piece(names.count, name, named: name)
-        draft.ledger.divide(item, into: piece)
+        draft.sourceSettings.divide(item, into: piece)
         names.append(piece)
       }
     }
@@ -71,12 +71,12 @@ enum FlagReader {
     _ index: Int,
     at place: Source,
     madeOf leaves: [Source],
-    _ draft: inout Draft
+    _ draft: inout SpecDraft
   ) -> Flag {
     let (name, written) = Flag.pair(String(text.drop { $0 == "-" }))
     let value = text.contains("=") ? written : "true"
     let piece = place.piece(index, value, named: "--\(name.prefix { !$0.isWhitespace })")
-    for leaf in leaves { draft.ledger.divide(leaf, into: piece) }
+    for leaf in leaves { draft.sourceSettings.divide(leaf, into: piece) }
     return Flag(name: name, value: value, source: piece)
   }
 

@@ -6,18 +6,20 @@ import Values
 
 /// Converts the roles, container runtimes and SSH logins of hosts.
 enum HostConverter {
-  static func hostPaths(in draft: Draft) -> [SpecPath] {
+  static func hostPaths(in draft: SpecDraft) -> [SpecPath] {
     var paths: [SpecPath] = []
-    while draft.has(Draft.hosts[paths.count]["name"]) { paths.append(Draft.hosts[paths.count]) }
+    while draft.has(SpecDraft.hosts[paths.count]["name"]) {
+      paths.append(SpecDraft.hosts[paths.count])
+    }
     return paths
   }
 
-  static func roles(of host: SpecPath, in draft: Draft) -> [Role] {
+  static func roles(of host: SpecPath, in draft: SpecDraft) -> [Role] {
     (draft.value(at: host["roles"])?.array ?? []).compactMap { Role(rawValue: $0.string ?? "") }
   }
 
   /// Gives the role etcd to the hosts that the URLs of an external etcd name, and to no other.
-  static func set(externalEtcd source: Source?, in draft: inout Draft) {
+  static func set(externalEtcd source: Source?, in draft: inout SpecDraft) {
     let urls: [Source] = source?["endpoints"]?.items ?? []
     let members: [SpecPath] = urls.compactMap { url -> SpecPath? in
       let authority: Substring = (url.text ?? "").split(separator: "/").dropFirst().first ?? ""
@@ -40,16 +42,21 @@ enum HostConverter {
       draft.set(host["roles"], .strings(all.map(\.rawValue)), .kept)
     }
     for url in urls { draft.warn(url, "this host gets the role etcd; \(empty)") }
-    draft.leaveOut(source, Draft.ownWay)
+    draft.leaveOut(source, SpecDraft.ownWay)
   }
 
   /// Sets the container runtime of a host or a group.
-  static func set(engine: String, of host: SpecPath, from source: Source?, in draft: inout Draft) {
+  static func set(
+    engine: String,
+    of host: SpecPath,
+    from source: Source?,
+    in draft: inout SpecDraft
+  ) {
     let release: String = draft.value(at: SpecPath("kubernetes", "version"))?.string ?? ""
     guard engine == RuntimeEngine.docker.rawValue, let minor = KubernetesVersion(release)?.minor,
       !Catalog.standard.has(.dockershim, at: minor)
     else { return draft.set(host["runtime"]["engine"], .string(engine), from: source) }
-    draft.ledger.omit(
+    draft.sourceSettings.omit(
       source,
       "the host gets containerd; for Docker, set `runtime.engine: docker`, and put cri-dockerd into "
         + "a directory of artifacts.sources"
@@ -57,7 +64,7 @@ enum HostConverter {
   }
 
   /// Sets how to reach a host that the user names on the command line.
-  static func set(ssh login: SSHSpec, of host: SpecPath, in draft: inout Draft) {
+  static func set(ssh login: SSHSpec, of host: SpecPath, in draft: inout SpecDraft) {
     let keys: [(String, JSONValue?)] = [
       ("address", .string(login.address)), ("user", login.user.map(JSONValue.string)),
       ("port", login.port.map(JSONValue.integer)),
@@ -71,22 +78,22 @@ enum HostConverter {
   /// user.
   ///
   /// A host without `ssh` would be the operator's own machine.
-  static func requireSSH(of host: SpecPath, in draft: inout Draft) {
+  static func requireSSH(of host: SpecPath, in draft: inout SpecDraft) {
     guard !draft.has(host["ssh"]["address"]) else { return }
     let address = draft.value(at: host["nodeIP"])?.string?.prefix { $0 != "," } ?? ""
     draft.set(host["ssh"]["address"], .string(String(address)), .kept)
   }
 
   /// Keeps swap enabled, for tools whose kubelets run with `failSwapOn: false`.
-  static func keepSwap(in draft: inout Draft) {
+  static func keepSwap(in draft: inout SpecDraft) {
     draft.set(SpecPath("hostDefaults", "system", "swap"), "keep")
   }
 
   /// Adds a note on node names, for tools that default to the host name.
-  static func remarkOnNames(at root: Source?, in draft: inout Draft) {
+  static func remarkOnNames(at root: Source?, in draft: inout SpecDraft) {
     var index = 0
-    while draft.hasSource(Draft.hosts[index]["name"]) { index += 1 }
-    guard let name = draft.value(at: Draft.hosts[index]["name"])?.string else { return }
+    while draft.hasSource(SpecDraft.hosts[index]["name"]) { index += 1 }
+    guard let name = draft.value(at: SpecDraft.hosts[index]["name"])?.string else { return }
     draft.remark(
       root,
       routine: "node names",

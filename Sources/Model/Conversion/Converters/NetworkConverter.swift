@@ -10,13 +10,13 @@ enum NetworkConverter {
     network key: String,
     _ sources: Source?...,
     usual: String? = nil,
-    in draft: inout Draft
+    in draft: inout SpecDraft
   ) {
     let texts = sources.compactMap { $0?.text }.flatMap { $0.split(separator: ",") }
     let networks = (sources.first??.text == nil ? usual.map { [$0[...]] } ?? [] : []) + texts
     guard !networks.isEmpty else { return }
     let value = networks.map { masked(String($0)) }.joined(separator: ",")
-    draft.set(Draft.network[key], .string(value), from: sources, .kept)
+    draft.set(SpecDraft.network[key], .string(value), from: sources, .kept)
   }
 
   /// Returns a network without host bits, which the installers ignore.
@@ -29,21 +29,21 @@ enum NetworkConverter {
   }
 
   /// Sets the range of NodePort services; port 0, which API servers accept, is never allocated.
-  static func set(nodePorts text: String, from source: Source?, in draft: inout Draft) {
+  static func set(nodePorts text: String, from source: Source?, in draft: inout SpecDraft) {
     let range: String = text.hasPrefix("0-") ? "1" + text.dropFirst() : text
-    draft.set(Draft.network["nodePorts"], .string(range), from: source)
+    draft.set(SpecDraft.network["nodePorts"], .string(range), from: source)
   }
 
-  static func add(names: Source?, in draft: inout Draft) {
+  static func add(names: Source?, in draft: inout SpecDraft) {
     for name in names?.items ?? [] {
       if let text = name.text {
-        draft.add(Draft.controlPlane["extraSANs"], .string(text), from: name)
+        draft.add(SpecDraft.controlPlane["extraSANs"], .string(text), from: name)
       }
     }
   }
 
-  static func networks(_ key: String, usual: String, in draft: Draft) -> [CIDR] {
-    (draft.value(at: Draft.network[key])?.string ?? usual).split(separator: ",").compactMap {
+  static func networks(_ key: String, usual: String, in draft: SpecDraft) -> [CIDR] {
+    (draft.value(at: SpecDraft.network[key])?.string ?? usual).split(separator: ",").compactMap {
       CIDR(String($0))
     }
   }
@@ -51,7 +51,7 @@ enum NetworkConverter {
   static let maskFlag = "node-cidr-mask-size-ipv"
 
   /// Sets the size of the nodes' subnets from the flags for each IP family of `podCIDR`.
-  static func setNodePrefix(_ flags: [Flag], in draft: inout Draft) {
+  static func setNodePrefix(_ flags: [Flag], in draft: inout SpecDraft) {
     var sizes: [String] = []
     var sources: [Source?] = []
     var isUsual = true
@@ -62,19 +62,19 @@ enum NetworkConverter {
       let isSmall = pods.prefix > 100
       sizes.append(flag?.value ?? (isIPv4 ? "24" : isSmall ? "117" : "64"))
       sources.append(flag?.source)
-      if flag != nil || isSmall && !draft.has(Draft.network["nodePrefix"]) { isUsual = false }
+      if flag != nil || isSmall && !draft.has(SpecDraft.network["nodePrefix"]) { isUsual = false }
     }
     guard !isUsual else { return }
     draft.set(
-      Draft.network["nodePrefix"],
-      Draft.scalar(sizes.joined(separator: ",")),
+      SpecDraft.network["nodePrefix"],
+      SpecDraft.scalar(sizes.joined(separator: ",")),
       from: sources,
       .kept
     )
   }
 
   /// Drops the previous tool's DNS service address, which kubelets must not give to pods.
-  static func withdrawFormerDNS(in draft: inout Draft) {
+  static func withdrawPreviousDNS(in draft: inout SpecDraft) {
     guard draft.value(at: SpecPath("addons", "dns", "type"))?.string != "none",
       let services = networks("serviceCIDR", usual: "10.96.0.0/16", in: draft).first,
       let ours = services.address(at: 10)

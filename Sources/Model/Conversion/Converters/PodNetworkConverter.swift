@@ -21,9 +21,9 @@ enum PodNetworkConverter {
     podNetwork name: String,
     from sources: [Source?],
     root: Source,
-    in draft: inout Draft
+    in draft: inout SpecDraft
   ) {
-    let path = Draft.network["cni"]["type"]
+    let path = SpecDraft.network["cni"]["type"]
     let version = draft.value(at: SpecPath("kubernetes", "version"))?.string ?? ""
     guard let preset = CNIType(rawValue: name)?.preset, let main = preset.releases.last,
       let minor = KubernetesVersion(version)?.minor, minor < main.firstMinor
@@ -32,11 +32,11 @@ enum PodNetworkConverter {
     let place: Source = sources.compactMap { $0 }.first ?? root
     let why: String =
       "Kubewright installs \(preset.title) only from Kubernetes \(main.firstMinor) on"
-    let former: String = Catalog.standard.fact(.formerCalicoChart, at: minor)
-    if name == "calico", !former.isEmpty {
-      add(calico: former, preset, main, in: &draft)
+    let previous: String = Catalog.standard.fact(.previousCalicoChart, at: minor)
+    if name == "calico", !previous.isEmpty {
+      add(calico: previous, preset, main, in: &draft)
       let message: String = """
-        \(why), so spec.charts has the chart \(main.chart) \(former), which its maintainers test \
+        \(why), so spec.charts has the chart \(main.chart) \(previous), which its maintainers test \
         with \(minor), and Kubewright does not: check its values, and upgrade it yourself
         """
       return draft.warn(place, message)
@@ -52,9 +52,9 @@ enum PodNetworkConverter {
 
   /// Warns about Calico's data plane: the values that `set(podNetwork:)` writes need kube-proxy
   /// with iptables or IPVS.
-  static func warnOfCalicosDataPlane(at root: Source, in draft: inout Draft) {
+  static func warnOfCalicosDataPlane(at root: Source, in draft: inout SpecDraft) {
     guard draft.publicFiles.contains(where: { $0.hasSuffix(calicoValues) }),
-      let mode = draft.value(at: Draft.network["proxy"]["mode"])?.string,
+      let mode = draft.value(at: SpecDraft.network["proxy"]["mode"])?.string,
       ["nftables", "none"].contains(mode)
     else { return }
     let message: String = """
@@ -69,7 +69,7 @@ enum PodNetworkConverter {
     calico version: String,
     _ preset: Preset,
     _ release: Preset.Release,
-    in draft: inout Draft
+    in draft: inout SpecDraft
   ) {
     var lines: [String] = ["installation:", "  flexVolumePath: None", "  calicoNetwork:"]
     var pools: [String] = ["    ipPools:"]
@@ -94,9 +94,9 @@ enum PodNetworkConverter {
     for port in preset.ports {
       switch port {
       case .exposed: break
-      case .tcp(let number, _): draft.add(Draft.network["clusterPorts"], "\(number)/tcp")
+      case .tcp(let number, _): draft.add(SpecDraft.network["clusterPorts"], "\(number)/tcp")
       case .udp(let number, _), .tunnel(let number, _):
-        draft.add(Draft.network["clusterPorts"], "\(number)/udp")
+        draft.add(SpecDraft.network["clusterPorts"], "\(number)/udp")
       }
     }
   }

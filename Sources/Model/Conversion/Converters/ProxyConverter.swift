@@ -6,9 +6,9 @@ import Values
 /// Converts HTTP proxy variables to `network.httpProxy`.
 enum ProxyConverter {
   /// Sets the HTTP proxy from a URL, which may hold credentials.
-  static func set(proxy source: Source?, in draft: inout Draft) {
+  static func set(proxy source: Source?, in draft: inout SpecDraft) {
     guard let url = source?.text else { return }
-    let path = Draft.network["httpProxy"]
+    let path = SpecDraft.network["httpProxy"]
     let start = url.firstRange(of: "://")?.upperBound ?? url.startIndex
     let scheme = start == url.startIndex ? "http://" : String(url[..<start])
     let at = url[start...].lastIndex(of: "@")
@@ -33,8 +33,8 @@ enum ProxyConverter {
   }
 
   /// Adds the destinations that bypass the proxy, if one is set.
-  static func add(noProxy source: Source?, in draft: inout Draft) {
-    let path = Draft.network["httpProxy"]
+  static func add(noProxy source: Source?, in draft: inout SpecDraft) {
+    let path = SpecDraft.network["httpProxy"]
     guard draft.has(path["url"]) else { return draft.leaveOut(source, "there is no proxy") }
     for name in FlagReader.names(in: source, &draft) {
       draft.add(path["noProxy"], .string(name.text ?? ""), from: name)

@@ -11,7 +11,7 @@ enum RegistryConverter {
   }
 
   /// Returns the path of a registry's entry, which it adds if necessary.
-  static func registry(_ host: String, from source: Source? = nil, in draft: inout Draft)
+  static func registry(_ host: String, from source: Source? = nil, in draft: inout SpecDraft)
     -> SpecPath
   {
     let list = SpecPath("registries")

@@ -32,17 +32,17 @@ struct K0sctl: Tool {
   var name: Source? { root["metadata"]?["name"] }
   var version: Source? { root["spec"]?["k0s"]?["version"] }
 
-  func convert(into draft: inout Draft, choices: Conversion.Choices) throws {
+  func convert(into draft: inout SpecDraft, choices: Conversion.Choices) throws {
     try choices.refuseLogins(for: root)
     compareDefaults(&draft)
     draft.set(SpecPath("addons", "metrics"), "metrics-server")
     network(&draft)
     api(&draft)
     storage(&draft)
-    for program in ["controllerManager", "scheduler"] {
+    for component in ["controllerManager", "scheduler"] {
       FlagConverter.set(
-        flags: FlagReader.flags(in: config?[program]?["extraArgs"], &draft),
-        of: Draft.controlPlane[program],
+        flags: FlagReader.flags(in: config?[component]?["extraArgs"], &draft),
+        of: SpecDraft.controlPlane[component],
         in: &draft
       )
     }
@@ -64,7 +64,7 @@ struct K0sctl: Tool {
     HostConverter.keepSwap(in: &draft)
     var hosts = K0sctlHosts(
       profiles: config?["workerProfiles"]?.items ?? [],
-      folder: choices.folder
+      directory: choices.directory
     )
     for host in root["spec"]?["hosts"]?.items ?? [] {
       try Task.checkCancellation()
@@ -74,7 +74,7 @@ struct K0sctl: Tool {
     HostConverter.set(externalEtcd: config?["storage"]?["etcd"]?["externalCluster"], in: &draft)
     HostConverter.remarkOnNames(at: root, in: &draft)
     addresses(&draft)
-    for leaf in root.leaves + (own?.leaves ?? []) where draft.ledger.isSettled(leaf) {
+    for leaf in root.leaves + (own?.leaves ?? []) where draft.sourceSettings.isSettled(leaf) {
       guard let text = leaf.text, text.contains("$"), text.contains(/\$[{A-Za-z_$]/) else {
         continue
       }
@@ -85,7 +85,7 @@ struct K0sctl: Tool {
     }
   }
 
-  private func compareDefaults(_ draft: inout Draft) {
+  private func compareDefaults(_ draft: inout SpecDraft) {
     draft.same(root, keys: K0sctlDefaults.cluster)
     draft.same(own, keys: K0sctlDefaults.config)
     draft.same(own?["kind"], as: "Cluster", "ClusterConfig")
@@ -101,12 +101,12 @@ struct K0sctl: Tool {
     draft.skip(root["spec"]?["k0s"], "dynamicConfig", "versionChannel")
     draft.skip(config, "konnectivity", "installConfig")
     draft.leaveOut(config?["telemetry"], "Kubewright sends no telemetry")
-    draft.leaveOut(config?["images"], Draft.mirrorAdvice)
+    draft.leaveOut(config?["images"], SpecDraft.mirrorAdvice)
   }
 
   /// Converts the configured addresses, which may be public or outdated, so they do not become a
   /// `nodeIP`.
-  private func addresses(_ draft: inout Draft) {
+  private func addresses(_ draft: inout SpecDraft) {
     let known = (root["spec"]?["hosts"]?.items ?? []).compactMap { host -> String? in
       host["privateAddress"]?.text ?? (host["ssh"] ?? host["openSSH"])?["address"]?.text
     }
@@ -120,22 +120,27 @@ struct K0sctl: Tool {
     }
   }
 
-  private func api(_ draft: inout Draft) {
+  private func api(_ draft: inout SpecDraft) {
     let api = config?["api"]
     let balancing = config?["network"]?["controlPlaneLoadBalancing"]
     let virtual = balancing?["keepalived"]?["vrrpInstances"]?.items.first?["virtualIPs"]?.items
       .first
     let port = api?["port"]?.text.flatMap { Int($0) } ?? Endpoint.defaultPort
     if port != Endpoint.defaultPort {
-      draft.set(Draft.controlPlane["apiPort"], .integer(port), from: api?["port"], .kept)
+      draft.set(SpecDraft.controlPlane["apiPort"], .integer(port), from: api?["port"], .kept)
     }
     if balancing?["enabled"]?.isTrue == true, let address = virtual?.text {
       let value = JSONValue.string(String(address.prefix { $0 != "/" }))
-      draft.set(Draft.controlPlane["virtualIP"], value, from: [virtual, balancing?["enabled"]])
+      draft.set(SpecDraft.controlPlane["virtualIP"], value, from: [virtual, balancing?["enabled"]])
       NetworkConverter.add(names: api?["externalAddress"], in: &draft)
     } else if let host = api?["externalAddress"]?.text {
       let endpoint = Endpoint(host: host, port: port)
-      draft.set(Draft.controlPlane["endpoint"], "\(endpoint)", from: api?["externalAddress"], .kept)
+      draft.set(
+        SpecDraft.controlPlane["endpoint"],
+        "\(endpoint)",
+        from: api?["externalAddress"],
+        .kept
+      )
     }
     NetworkConverter.add(names: api?["sans"], in: &draft)
     draft.skip(api, "k0sApiPort")
@@ -145,12 +150,12 @@ struct K0sctl: Tool {
     }
     FlagConverter.set(
       flags: FlagReader.flags(in: api?["extraArgs"], &draft),
-      of: Draft.controlPlane["apiServer"],
+      of: SpecDraft.controlPlane["apiServer"],
       in: &draft
     )
   }
 
-  private func network(_ draft: inout Draft) {
+  private func network(_ draft: inout SpecDraft) {
     let network = config?["network"]
     let second = network?["dualStack"].flatMap { $0["enabled"]?.isTrue == true ? $0 : nil }
     draft.same(network?["dualStack"]?["enabled"], as: .bool(second?["IPv6podCIDR"]?.text != nil))
@@ -168,7 +173,7 @@ struct K0sctl: Tool {
       usual: "10.96.0.0/12",
       in: &draft
     )
-    draft.copy(network?["clusterDomain"], to: Draft.network["dnsDomain"], .kept)
+    draft.copy(network?["clusterDomain"], to: SpecDraft.network["dnsDomain"], .kept)
     draft.skip(network, "nodeLocalLoadBalancing", "calico")
     draft.leaveOut(network?["kuberouter"], "kube-router is not the pod network here")
     draft.same(
@@ -178,7 +183,7 @@ struct K0sctl: Tool {
     let provider = network?["provider"]?.text ?? "kuberouter"
     let place = network?["provider"] ?? root
     if provider == "kuberouter" {
-      draft.set(Draft.network["policy"], "kube-router", from: network?["provider"])
+      draft.set(SpecDraft.network["policy"], "kube-router", from: network?["provider"])
       draft.remark(
         place,
         "kube-router only enforces NetworkPolicy here, from Kubernetes 1.21 on. Kubewright's pod "
@@ -188,11 +193,11 @@ struct K0sctl: Tool {
       PodNetworkConverter.set(podNetwork: provider, from: [place], root: root, in: &draft)
       draft.leaveOut(network?["calico"], "these are values of Calico's chart")
     } else {
-      draft.set(Draft.network["cni"]["type"], "none", from: provider == "custom" ? place : nil)
+      draft.set(SpecDraft.network["cni"]["type"], "none", from: provider == "custom" ? place : nil)
       draft.remark(place, PodNetworkConverter.noPodNetwork)
     }
     let proxy = network?["kubeProxy"]
-    let path = Draft.network["proxy"]
+    let path = SpecDraft.network["proxy"]
     guard proxy?["disabled"]?.isTrue != true else {
       draft.leaveOut(proxy, "there is no kube-proxy")
       return draft.set(path["mode"], "none", from: proxy?["disabled"], .kept)
@@ -201,7 +206,7 @@ struct K0sctl: Tool {
     FieldConverter.set(fields: proxy, at: path["config"], except: "disabled", "mode", in: &draft)
   }
 
-  private func storage(_ draft: inout Draft) {
+  private func storage(_ draft: inout SpecDraft) {
     let storage = config?["storage"]
     for key in ["type", "kine"] {
       draft.leaveOut(storage?[key], "Kubewright keeps the data in etcd")
@@ -213,7 +218,7 @@ struct K0sctl: Tool {
     )
   }
 
-  private func charts(_ draft: inout Draft) {
+  private func charts(_ draft: inout SpecDraft) {
     let helm = config?["extensions"]?["helm"]
     draft.skip(helm, "concurrencyLevel")
     func order(_ chart: Source) -> Int? { chart["order"]?.text.flatMap { Int($0) } }

@@ -8,18 +8,18 @@ import YAML
 struct K0sctlHosts {
   /// k0s's named configurations of kubelets, which become groups.
   private let profiles: [Source]
-  private let folder: String
+  private let directory: String
   private var names: Set<String> = []
   private var count: Int = 0
   /// How many host names begin with `worker-`, or with `controller-`.
   private var countsOfKinds: [Substring: Int] = [:]
 
-  init(profiles: [Source], folder: String) {
+  init(profiles: [Source], directory: String) {
     self.profiles = profiles
-    self.folder = folder
+    self.directory = directory
   }
 
-  mutating func convert(_ host: Source, into draft: inout Draft) {
+  mutating func convert(_ host: Source, into draft: inout SpecDraft) {
     guard host["winRM"] == nil else { return draft.leaveOut(host, "hosts must run Linux") }
     guard host["reset"]?.isTrue != true else {
       return draft.leaveOut(host, "it is to be removed (`reset: true`)")
@@ -75,16 +75,19 @@ struct K0sctlHosts {
   }
 
   private func local(_ path: String) -> JSONValue {
-    .string(path.hasPrefix("/") || path.hasPrefix("~/") ? path : folder + path.trimmingPrefix("./"))
+    .string(
+      path.hasPrefix("/") || path.hasPrefix("~/") ? path : directory + path.trimmingPrefix("./")
+    )
   }
 
-  private func connect(_ login: Source, isOpenSSH: Bool, _ path: SpecPath, _ draft: inout Draft) {
+  private func connect(_ login: Source, isOpenSSH: Bool, _ path: SpecPath, _ draft: inout SpecDraft)
+  {
     draft.copy(login["address"], to: path["address"], .kept)
     // k0sctl's own client logs in as root, and OpenSSH reads the user from ssh_config.
     if !isOpenSSH { draft.set(path["user"], "root", .kept) }
     draft.copy(login["user"], to: path["user"], .kept)
     if let port = login["port"]?.text, !draft.same(login["port"], as: 22) {
-      draft.set(path["port"], Draft.scalar(port), from: login["port"], .kept)
+      draft.set(path["port"], SpecDraft.scalar(port), from: login["port"], .kept)
     }
     if let key = login["keyPath"]?.text {
       draft.set(path["identityFile"], local(key), from: login["keyPath"], .kept)
@@ -102,7 +105,7 @@ struct K0sctlHosts {
     draft.leaveOut(bastion["keyPath"], "add the jump host's key to your agent or to ssh_config")
   }
 
-  private func roles(_ host: Source, _ flags: [Flag], _ path: SpecPath, _ draft: inout Draft) {
+  private func roles(_ host: Source, _ flags: [Flag], _ path: SpecPath, _ draft: inout SpecDraft) {
     let role = host["role"]?.text ?? ""
     guard ["single", "controller", "controller+worker"].contains(role) else {
       return draft.set(path["roles"], .strings([role]), from: host["role"], .kept)
@@ -123,10 +126,10 @@ struct K0sctlHosts {
       sources += free
     }
     draft.set(path["roles"], .strings(Role.allCases.map(\.rawValue)), from: sources, .kept)
-    if isTainted { draft.add(path["taints"], Draft.controlPlaneTaint) }
+    if isTainted { draft.add(path["taints"], SpecDraft.controlPlaneTaint) }
   }
 
-  private func profile(_ flags: [Flag], _ path: SpecPath, _ draft: inout Draft) {
+  private func profile(_ flags: [Flag], _ path: SpecPath, _ draft: inout SpecDraft) {
     let flag = flags.last { $0.name == "profile" }
     let name = flag?.value ?? "default"
     guard let profile = profiles.first(where: { $0["name"]?.text == name }) else { return }
@@ -141,7 +144,7 @@ struct K0sctlHosts {
   }
 
   /// Converts a flag of `k0s install`.
-  private func install(_ flag: Flag, _ path: SpecPath, _ draft: inout Draft) {
+  private func install(_ flag: Flag, _ path: SpecPath, _ draft: inout SpecDraft) {
     func kubelet(_ flags: [Flag]) {
       FlagConverter.set(flags: flags, of: path["kubelet"], host: path, in: &draft)
     }
@@ -162,21 +165,21 @@ struct K0sctlHosts {
     }
   }
 
-  private func disable(_ name: Source, _ draft: inout Draft) {
+  private func disable(_ name: Source, _ draft: inout SpecDraft) {
     switch name.text {
     case "metrics-server": draft.set(SpecPath("addons", "metrics"), "none", from: name)
     case "coredns": draft.set(SpecPath("addons", "dns", "type"), "none", from: name)
-    case "kube-proxy": draft.set(Draft.network["proxy"]["mode"], "none", from: name, .kept)
+    case "kube-proxy": draft.set(SpecDraft.network["proxy"]["mode"], "none", from: name, .kept)
     case "network-provider":
-      draft.set(Draft.network["cni"]["type"], "none", from: name)
-      draft.set(Draft.network["policy"], "none", from: name)
+      draft.set(SpecDraft.network["cni"]["type"], "none", from: name)
+      draft.set(SpecDraft.network["policy"], "none", from: name)
     default:
       draft.same(name, as: "konnectivity-server", "autopilot", "windows-node", "control-api")
       draft.leaveOut(name, "the spec cannot turn this component off")
     }
   }
 
-  private func upload(_ file: Source, _ path: SpecPath, _ draft: inout Draft) {
+  private func upload(_ file: Source, _ path: SpecPath, _ draft: inout SpecDraft) {
     let source = file["src"]?.text
     let name = file["dst"]?.text ?? String(source?.split(separator: "/").last ?? "")
     let parts = [name.hasPrefix("/") ? "" : file["dstDir"]?.text ?? "", name]
@@ -210,7 +213,7 @@ struct K0sctlHosts {
     }
   }
 
-  private func proxy(_ environment: Source?, _ draft: inout Draft) {
+  private func proxy(_ environment: Source?, _ draft: inout SpecDraft) {
     for key in ["HTTPS_PROXY", "https_proxy", "HTTP_PROXY", "http_proxy"] {
       ProxyConverter.set(proxy: environment?[key], in: &draft)
     }

@@ -42,7 +42,7 @@ struct Kubeadm: Tool {
   var name: Source? { cluster?["clusterName"] }
   var version: Source? { cluster?["kubernetesVersion"] }
 
-  func convert(into draft: inout Draft, choices: Conversion.Choices) {
+  func convert(into draft: inout SpecDraft, choices: Conversion.Choices) {
     let hosts = KubeadmHosts(documents, hasEndpoint: cluster?["controlPlaneEndpoint"]?.text != nil)
     KubeadmDefaults.compare(cluster, with: KubeadmDefaults.cluster, &draft)
     network(&draft)
@@ -55,23 +55,23 @@ struct Kubeadm: Tool {
   }
 
   /// API servers listen on `bindPort`, whatever port the endpoint has.
-  private func endpoint(bindPorts: [Source], _ draft: inout Draft) {
+  private func endpoint(bindPorts: [Source], _ draft: inout SpecDraft) {
     let port = bindPorts.first?.text.flatMap { Int($0) } ?? Endpoint.defaultPort
     var isUsual = port == Endpoint.defaultPort
     if let source = cluster?["controlPlaneEndpoint"], let text = source.text {
       let hasPort = text.contains(":") && IPAddress(text) == nil
       let endpoint = hasPort ? text : Endpoint(host: text, port: port).description
-      draft.set(Draft.controlPlane["endpoint"], .string(endpoint), from: source, .kept)
+      draft.set(SpecDraft.controlPlane["endpoint"], .string(endpoint), from: source, .kept)
       isUsual = isUsual && endpoint.hasSuffix(":\(port)")
     }
-    if !isUsual { draft.set(Draft.controlPlane["apiPort"], .integer(port), .kept) }
+    if !isUsual { draft.set(SpecDraft.controlPlane["apiPort"], .integer(port), .kept) }
     for source in bindPorts {
       draft.same(source, as: .integer(port))
       draft.leaveOut(source, "all API servers listen on port \(port)")
     }
   }
 
-  private func kubelet(_ draft: inout Draft) {
+  private func kubelet(_ draft: inout SpecDraft) {
     let kubelet = first("KubeletConfiguration")
     FieldConverter.set(
       fields: kubelet,
@@ -87,21 +87,21 @@ struct Kubeadm: Tool {
       kubelet?["rotateCertificates"],
       "kubelets do not renew their certificates here; `kubewright up` does"
     )
-    guard let folder = kubelet?["staticPodPath"], folder.text != nil else { return }
-    draft.copy(folder, to: Draft.controlPlane["staticPodPath"])
-    draft.remark(folder, "only control-plane hosts run static pods")
+    guard let directory = kubelet?["staticPodPath"], directory.text != nil else { return }
+    draft.copy(directory, to: SpecDraft.controlPlane["staticPodPath"])
+    draft.remark(directory, "only control-plane hosts run static pods")
   }
 
-  private func controlPlane(_ draft: inout Draft) {
+  private func controlPlane(_ draft: inout SpecDraft) {
     NetworkConverter.add(names: cluster?["apiServer"]?["certSANs"], in: &draft)
     draft.skip(cluster, "certificatesDir", "useHyperKubeImage")
     draft.same(cluster?["imageRepository"], as: "registry.k8s.io", "k8s.gcr.io")
-    draft.leaveOut(cluster?["imageRepository"], Draft.mirrorAdvice)
+    draft.leaveOut(cluster?["imageRepository"], SpecDraft.mirrorAdvice)
     draft.skip(cluster?["apiServer"], "timeoutForControlPlane")
     for name in ["apiServer", "controllerManager", "scheduler"] {
       FlagConverter.set(
         flags: FlagReader.flags(in: cluster?[name]?["extraArgs"], &draft),
-        of: Draft.controlPlane[name],
+        of: SpecDraft.controlPlane[name],
         in: &draft
       )
       draft.leaveOut(
@@ -128,7 +128,7 @@ struct Kubeadm: Tool {
     }
   }
 
-  private func network(_ draft: inout Draft) {
+  private func network(_ draft: inout SpecDraft) {
     let networking = cluster?["networking"]
     NetworkConverter.set(network: "podCIDR", networking?["podSubnet"], in: &draft)
     NetworkConverter.set(
@@ -137,11 +137,11 @@ struct Kubeadm: Tool {
       usual: "10.96.0.0/12",
       in: &draft
     )
-    draft.copy(networking?["dnsDomain"], to: Draft.network["dnsDomain"], .kept)
-    draft.set(Draft.network["cni"]["type"], "none")
+    draft.copy(networking?["dnsDomain"], to: SpecDraft.network["dnsDomain"], .kept)
+    draft.set(SpecDraft.network["cni"]["type"], "none")
     draft.remark(networking ?? cluster ?? documents.first, PodNetworkConverter.noPodNetwork)
     let proxy = first("KubeProxyConfiguration")
-    let path = Draft.network["proxy"]
+    let path = SpecDraft.network["proxy"]
     draft.copy(proxy?["mode"], to: path["mode"])
     draft.same(proxy?["mode"], as: "")
     FieldConverter.set(
@@ -158,9 +158,9 @@ struct Kubeadm: Tool {
     }
   }
 
-  private func skip(_ phase: Source, _ draft: inout Draft) {
+  private func skip(_ phase: Source, _ draft: inout SpecDraft) {
     switch phase.text {
-    case "addon/kube-proxy": draft.set(Draft.network["proxy"]["mode"], "none", from: phase)
+    case "addon/kube-proxy": draft.set(SpecDraft.network["proxy"]["mode"], "none", from: phase)
     case "addon/coredns": draft.set(SpecPath("addons", "dns", "type"), "none", from: phase)
     default: break
     }

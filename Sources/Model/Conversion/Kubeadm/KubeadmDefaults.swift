@@ -6,7 +6,7 @@ import Values
 ///
 /// They are our own values, placeholders, and the zeros that Go prints for unset fields.
 enum KubeadmDefaults {
-  static func compare(_ document: Source?, with values: JSONValue, _ draft: inout Draft) {
+  static func compare(_ document: Source?, with values: JSONValue, _ draft: inout SpecDraft) {
     for number in 1...4 {
       draft.same(document?["apiVersion"], as: "\(Kubeadm.group)v1beta\(number)")
     }

@@ -58,29 +58,29 @@ struct KubeadmHosts {
     return list.items.contains { $0["effect"]?.text != "PreferNoSchedule" }
   }
 
-  func convert(into draft: inout Draft, logins: [SSHSpec]) {
+  func convert(into draft: inout SpecDraft, logins: [SSHSpec]) {
     let hosts = hosts(count: logins.count)
     for (index, host) in hosts.enumerated() {
-      let path = Draft.hosts[index]
+      let path = SpecDraft.hosts[index]
       draft.set(path["name"], "node-\(index + 1)", .kept)
       draft.set(path["ssh"], [:], .kept)
       let roles = host.isServer ? Role.allCases : [Role.worker]
       draft.set(path["roles"], .strings(roles.map(\.rawValue)), .kept)
       guard host.node == nil else { continue }
-      if host.isServer { draft.add(path["taints"], Draft.controlPlaneTaint) }
+      if host.isServer { draft.add(path["taints"], SpecDraft.controlPlaneTaint) }
       runtime(nodes.first?["nodeRegistration"]?["criSocket"], path, &draft)
     }
     for (number, node) in nodes.enumerated() {
-      let paths = hosts.indices.filter { hosts[$0].node == number }.map { Draft.hosts[$0] }
+      let paths = hosts.indices.filter { hosts[$0].node == number }.map { SpecDraft.hosts[$0] }
       convert(node, for: paths, &draft)
     }
     let addresses = hosts.indices.map { index -> [String] in
-      let text = draft.value(at: Draft.hosts[index]["nodeIP"])?.string ?? ""
+      let text = draft.value(at: SpecDraft.hosts[index]["nodeIP"])?.string ?? ""
       return text.split(separator: ",").map { $0.lowercased() }
     }
     for (index, login) in HostConverter.pair(logins, with: addresses).enumerated() {
-      if let login { HostConverter.set(ssh: login, of: Draft.hosts[index], in: &draft) }
-      HostConverter.requireSSH(of: Draft.hosts[index], in: &draft)
+      if let login { HostConverter.set(ssh: login, of: SpecDraft.hosts[index], in: &draft) }
+      HostConverter.requireSSH(of: SpecDraft.hosts[index], in: &draft)
     }
     if hosts.count > 1, hosts.allSatisfy(\.isServer), hosts.allSatisfy(isTainted) {
       draft.warn(
@@ -97,7 +97,7 @@ struct KubeadmHosts {
     )
   }
 
-  private func convert(_ node: Source, for hosts: [SpecPath], _ draft: inout Draft) {
+  private func convert(_ node: Source, for hosts: [SpecPath], _ draft: inout SpecDraft) {
     guard let first = hosts.first else {
       return draft.leaveOut(node, "none of the named hosts is left for this node")
     }
@@ -152,9 +152,11 @@ struct KubeadmHosts {
     draft.warn(address, "is only a name in the certificate: the API server advertises the nodeIP")
   }
 
-  private func taints(_ list: Source?, isServer: Bool, _ path: SpecPath, _ draft: inout Draft) {
+  private func taints(_ list: Source?, isServer: Bool, _ path: SpecPath, _ draft: inout SpecDraft) {
     // Any list, also an empty one, replaces kubeadm's own taint.
-    if isServer, list?.node.isNull != false { draft.add(path["taints"], Draft.controlPlaneTaint) }
+    if isServer, list?.node.isNull != false {
+      draft.add(path["taints"], SpecDraft.controlPlaneTaint)
+    }
     for taint in list?.items ?? [] {
       guard let key = taint["key"]?.text, let effect = taint["effect"]?.text else { continue }
       let value = taint["value"]?.text.map { "=\($0)" } ?? ""
@@ -166,7 +168,7 @@ struct KubeadmHosts {
     }
   }
 
-  private func runtime(_ socket: Source?, _ path: SpecPath, _ draft: inout Draft) {
+  private func runtime(_ socket: Source?, _ path: SpecPath, _ draft: inout SpecDraft) {
     guard let text = socket?.text else { return }
     switch String(text.trimmingPrefix("unix://").trimmingPrefix("/var")) {
     case "/run/containerd/containerd.sock": draft.same(socket, as: .string(text))

@@ -6,11 +6,11 @@ import YAML
 
 /// The kinds of files in the directory of an inventory.
 extension InputFile {
-  package static let variableFolders = ["group_vars", "host_vars"]
+  package static let variableDirectories = ["group_vars", "host_vars"]
 
   /// Whether the file is an inventory with kubespray's groups, which Ansible must read first.
   package var isKubesprayInventory: Bool {
-    let name = pathInFolder ?? ""
+    let name = pathInDirectory ?? ""
     let group =
       /(?m)^[ \t]*\[kube[-_](?:node|control_plane|master)(?::children)?\]|\bkube[-_](?:node|control_plane)["']?:\s/
     return !name.contains("/") && (mayBeYAML || name.hasSuffix(".ini") || !name.contains("."))
@@ -28,7 +28,7 @@ extension InputFile {
 
   /// The limit of docs/limits.md that its YAML or JSON exceeds.
   package var exceededLimit: Diagnostic? {
-    do throws(YAMLFault) {
+    do throws(YAMLError) {
       _ = try YAMLReader(text, file: path)
       return nil
     } catch {
@@ -44,21 +44,23 @@ extension InputFile {
   /// Whether the user passed the file in addition to an inventory, as for
   /// `ansible-playbook -e @FILE`.
   var hasExtraVariables: Bool {
-    pathInFolder == nil && listing == nil && !isKubesprayInventory && !variables.isEmpty
+    pathInDirectory == nil && listing == nil && !isKubesprayInventory && !variables.isEmpty
       && !has(group: "")
   }
 
   /// Whether Ansible skips the file, because a directory of variables has the same name.
   func isHidden(among files: [InputFile]) -> Bool {
-    func depth(_ file: InputFile) -> Int { (file.pathInFolder ?? "").split(separator: "/").count }
+    func depth(_ file: InputFile) -> Int {
+      (file.pathInDirectory ?? "").split(separator: "/").count
+    }
     return depth(self) == 2 && files.contains { depth($0) > 2 && $0.owner == owner }
   }
 
   /// The group or host whose variables the file has.
   var owner: AnsibleVariables.Owner? {
     if hasExtraVariables { return .group("all") }
-    let parts = (pathInFolder ?? "").split(separator: "/").map { String($0) }
-    guard parts.count > 1, Self.variableFolders.contains(parts[0]) else { return nil }
+    let parts = (pathInDirectory ?? "").split(separator: "/").map { String($0) }
+    guard parts.count > 1, Self.variableDirectories.contains(parts[0]) else { return nil }
     // In the directory of a group, Ansible skips files such as all.yml.bak.
     guard parts.count == 2 || mayBeYAML || parts.last?.contains(".") == false else { return nil }
     let name = parts[1].replacing(/\.(?:ya?ml|json)$/, with: "")

@@ -48,7 +48,7 @@ struct Kubespray: Tool {
   var name: Source? { nil }
   var version: Source? { cluster["kube_version"] }
 
-  func convert(into draft: inout Draft, choices: Conversion.Choices) throws {
+  func convert(into draft: inout SpecDraft, choices: Conversion.Choices) throws {
     try choices.refuseLogins(for: cluster.root)
     warnOfMissingVariables(&draft)
     try KubesprayHosts(cluster: cluster).convert(&draft)
@@ -60,10 +60,10 @@ struct Kubespray: Tool {
   }
 
   /// Warns about the variables that `convert` applies cluster-wide although some nodes lack them.
-  private func forAllNodes(_ draft: inout Draft, _ convert: (inout Draft) -> Void) {
-    let before = draft.ledger
+  private func forAllNodes(_ draft: inout SpecDraft, _ convert: (inout SpecDraft) -> Void) {
+    let before = draft.sourceSettings
     convert(&draft)
-    let after = draft.ledger
+    let after = draft.sourceSettings
     let nodes = cluster.hosts.filter { KubesprayCluster.roles(of: $0) != [.etcd] }
     for variable in cluster.variables.all {
       guard
@@ -78,7 +78,7 @@ struct Kubespray: Tool {
     SourcePosition(file: file.path, line: 1, column: 1)
   }
 
-  private func warnOfMissingVariables(_ draft: inout Draft) {
+  private func warnOfMissingVariables(_ draft: inout SpecDraft) {
     if cluster.hosts.allSatisfy({ $0.groups.isDisjoint(with: KubesprayCluster.clusterGroups) }) {
       draft.warn(
         cluster.root,
@@ -93,18 +93,18 @@ struct Kubespray: Tool {
       guard let owner = file.owner else { continue }
       let place = AnsibleVariables.place(SpecPath(), at: Self.start(of: file))
       if !file.hasPlainVariables {
-        draft.ledger.omit(place, "the file is encrypted with Ansible Vault")
+        draft.sourceSettings.omit(place, "the file is encrypted with Ansible Vault")
       } else if file.isHidden(among: files) {
         guard !files.contains(where: { $0.hasExtraVariables && $0.text == file.text }) else {
           continue
         }
-        draft.ledger.omit(
+        draft.sourceSettings.omit(
           place,
           "Ansible skips the file, because a directory has the same name; if you pass the file "
             + "with -e, name it with another --from"
         )
       } else if !owners.contains(owner), !file.hasExtraVariables, !file.variables.isEmpty {
-        draft.ledger.omit(place, "the file applies to no host of the inventory")
+        draft.sourceSettings.omit(place, "the file applies to no host of the inventory")
       }
     }
   }

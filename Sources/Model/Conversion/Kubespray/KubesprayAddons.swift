@@ -10,7 +10,7 @@ struct KubesprayAddons {
 
   private static let addons = SpecPath("addons")
 
-  func convert(_ draft: inout Draft) {
+  func convert(_ draft: inout SpecDraft) {
     let switches: [(String, String, JSONValue)] = [
       ("metrics_server_enabled", "metrics", "metrics-server"),
       ("local_path_provisioner_enabled", "storage", "local-path"),
@@ -28,7 +28,7 @@ struct KubesprayAddons {
 
   /// Converts the load balancer settings; the add-on has one address pool, which it announces on
   /// layer 2 for any Service.
-  private func setLoadBalancer(_ draft: inout Draft) {
+  private func setLoadBalancer(_ draft: inout SpecDraft) {
     let config = cluster["metallb_config"]
     var ranges: [Source] = []
     if cluster["metallb_protocol"]?.text != "bgp" {
@@ -46,7 +46,7 @@ struct KubesprayAddons {
       draft.add(Self.addons["loadBalancer"]["addresses"], range.node.value, from: range)
     }
     guard ranges.isEmpty else { return }
-    draft.ledger.omit(
+    draft.sourceSettings.omit(
       cluster["metallb_enabled"],
       "spec.addons.loadBalancer needs addresses that are announced on layer 2"
     )

@@ -33,7 +33,7 @@ struct KubesprayCluster {
   subscript(_ name: String) -> Source? { shared[name] }
 
   /// Returns a Boolean variable that the caller converts whether it is true or false.
-  func isOn(_ name: String, _ draft: inout Draft, usually usual: Bool = false) -> Bool {
+  func isOn(_ name: String, _ draft: inout SpecDraft, usually usual: Bool = false) -> Bool {
     guard let source = self[name], let value = source.ansibleBool else { return usual }
     draft.same(source, as: source.node.value)
     return value
@@ -87,7 +87,7 @@ struct KubesprayCluster {
 
   var podNetwork: String { self["kube_network_plugin"]?.text ?? "calico" }
 
-  func families(_ draft: inout Draft) -> [Family] {
+  func families(_ draft: inout SpecDraft) -> [Family] {
     let isDual = isOn("enable_dual_stack_networks", &draft)
     var found = isOn("ipv4_stack", &draft, usually: true) ? [Self.ipv4] : []
     if isOn("ipv6_stack", &draft, usually: isDual) { found.append(Self.ipv6) }

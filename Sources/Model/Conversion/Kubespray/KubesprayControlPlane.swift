@@ -43,7 +43,7 @@ struct KubesprayControlPlane {
     "etcd_heartbeat_interval": "heartbeat-interval", "etcd_election_timeout": "election-timeout",
   ]
 
-  func convert(_ draft: inout Draft) {
+  func convert(_ draft: inout SpecDraft) {
     setEndpoint(&draft)
     NetworkConverter.add(names: cluster["supplementary_addresses_in_ssl_keys"], in: &draft)
     var server = flags(Self.apiServer)
@@ -55,15 +55,15 @@ struct KubesprayControlPlane {
       server += flags(Self.audit)
       setAuditPolicy(&draft)
     }
-    let programs: [(String, String, [Flag])] = [
+    let components: [(String, String, [Flag])] = [
       ("apiServer", "apiserver", server),
       ("controllerManager", "controller", flags(Self.controllerManager)),
       ("scheduler", "scheduler", []),
     ]
-    for (ours, theirs, named) in programs {
+    for (ours, theirs, named) in components {
       let extra = FlagReader.flags(in: cluster["kube_kubeadm_\(theirs)_extra_args"], &draft)
       for list in [named + flags(Self.tls), extra] {
-        FlagConverter.set(flags: list, of: Draft.controlPlane[ours], in: &draft)
+        FlagConverter.set(flags: list, of: SpecDraft.controlPlane[ours], in: &draft)
       }
     }
     for source in Self.gatePrefixes.compactMap({ cluster["\($0)_feature_gates"] })
@@ -71,7 +71,7 @@ struct KubesprayControlPlane {
       let gates: [Flag] = source.items.compactMap { item in
         item.text.map { Flag(name: "feature-gates", value: $0, source: item) }
       }
-      FlagConverter.set(flags: gates, of: Draft.controlPlane["apiServer"], in: &draft)
+      FlagConverter.set(flags: gates, of: SpecDraft.controlPlane["apiServer"], in: &draft)
       draft.remark(source, "all components get these feature gates")
     }
     if !cluster.isOn("drain_nodes", &draft, usually: true) {
@@ -86,12 +86,12 @@ struct KubesprayControlPlane {
     }
     for name in ["kubernetes_audit", "kube_encrypt_secret_data"]
     where cluster[name]?.ansibleBool == false {
-      draft.ledger.omit(cluster[name], "the new cluster has this on (docs/security.md)")
+      draft.sourceSettings.omit(cluster[name], "the new cluster has this on (docs/security.md)")
     }
     if cluster.isOn("kube_pod_security_use_default", &draft) {
       let level = cluster["kube_pod_security_default_enforce"]
       let value = JSONValue.string(level?.text ?? "baseline")
-      draft.set(Draft.controlPlane["podSecurity"], value, from: level, .kept)
+      draft.set(SpecDraft.controlPlane["podSecurity"], value, from: level, .kept)
     }
   }
 
@@ -105,7 +105,7 @@ struct KubesprayControlPlane {
     return found
   }
 
-  private func setAuditPolicy(_ draft: inout Draft) {
+  private func setAuditPolicy(_ draft: inout SpecDraft) {
     guard let rules = cluster["audit_policy_custom_rules"], let text = rules.text else {
       return draft.remark(cluster["kubernetes_audit"], "the cluster gets Kubewright's audit policy")
     }
@@ -114,7 +114,7 @@ struct KubesprayControlPlane {
     draft.set(SpecPath("audit", "policyFile"), file, from: rules)
   }
 
-  private func setEndpoint(_ draft: inout Draft) {
+  private func setEndpoint(_ draft: inout SpecDraft) {
     let (balancer, domain) = (
       cluster["loadbalancer_apiserver"], cluster["apiserver_loadbalancer_domain_name"]
     )
@@ -125,7 +125,7 @@ struct KubesprayControlPlane {
       cluster.isOn("kube_vip_controlplane_enabled", &draft),
       let virtual = cluster["kube_vip_address"], let text = virtual.text
     {
-      draft.copy(virtual, to: Draft.controlPlane["virtualIP"], .kept)
+      draft.copy(virtual, to: SpecDraft.controlPlane["virtualIP"], .kept)
       draft.remark(virtual, "keepalived holds this address, instead of kube-vip")
       draft.same(cluster["kube_vip_arp_enabled"], as: true)
       draft.same(balancer, keys: ["address": .string(text), "port": .string(apiPort)])
@@ -135,13 +135,13 @@ struct KubesprayControlPlane {
       port = balancer?["port"]?.text ?? apiPort
       let endpoint = host.contains(":") ? "[\(host)]:\(port)" : "\(host):\(port)"
       let sources = [domain, balancer?["port"]]
-      draft.set(Draft.controlPlane["endpoint"], .string(endpoint), from: sources, .kept)
+      draft.set(SpecDraft.controlPlane["endpoint"], .string(endpoint), from: sources, .kept)
       NetworkConverter.add(names: address, in: &draft)
       if let ip = address?.text, IPAddress(ip) != nil, IPAddress(host) == nil {
         // Older releases of kubespray write the name to /etc/hosts, so DNS may not know it.
         let alias: JSONValue = ["ip": .string(ip), "hostnames": .strings([host])]
         for index in cluster.hosts.indices {
-          draft.add(Draft.hosts[index]["system"]["hostAliases"], alias, from: address)
+          draft.add(SpecDraft.hosts[index]["system"]["hostAliases"], alias, from: address)
         }
         draft.remark(domain, "your machine must resolve this name too")
       }
@@ -151,7 +151,7 @@ struct KubesprayControlPlane {
     if apiPort == port {
       draft.same(listener, as: .string(port))
     } else {
-      draft.set(Draft.controlPlane["apiPort"], Draft.scalar(apiPort), from: listener, .kept)
+      draft.set(SpecDraft.controlPlane["apiPort"], SpecDraft.scalar(apiPort), from: listener, .kept)
     }
   }
 }

@@ -14,11 +14,11 @@ struct KubesprayHosts {
     "Kubewright does not use a separate etcd: it installs and manages its own etcd, on the hosts "
     + "with the role etcd"
 
-  func convert(_ draft: inout Draft) throws {
+  func convert(_ draft: inout SpecDraft) throws {
     let bastion = cluster.inventory.hosts.first(where: \.isBastion)
     for host in cluster.inventory.hosts
     where KubesprayCluster.roles(of: host).isEmpty && host.name != bastion?.name {
-      draft.ledger.omit(
+      draft.sourceSettings.omit(
         place(of: host),
         "the host is not in kube_control_plane, kube_node or etcd"
       )
@@ -26,7 +26,7 @@ struct KubesprayHosts {
     let hasEtcd: Bool = !cluster.inventory.hosts(in: "etcd").isEmpty
     for (index, host) in cluster.hosts.enumerated() {
       try Task.checkCancellation()
-      let path = Draft.hosts[index]
+      let path = SpecDraft.hosts[index]
       let own: Own = cluster.variables.ofHosts[host.name] ?? [:]
       let chosen = own["kube_override_hostname"]
       let name = (chosen?.text ?? host.name).lowercased()
@@ -41,7 +41,7 @@ struct KubesprayHosts {
       for item in own["additional_sysctl"]?.items ?? [] {
         guard let key = item["name"]?.text, let value = item["value"]?.text else { continue }
         let sources = [item["name"], item["value"]]
-        draft.set(path["system"]["sysctls"][key], Draft.scalar(value), from: sources)
+        draft.set(path["system"]["sysctls"][key], SpecDraft.scalar(value), from: sources)
       }
     }
   }
@@ -61,11 +61,11 @@ struct KubesprayHosts {
     return source.text ?? ""
   }
 
-  private func setLogin(_ host: AnsibleInventory.Host, _ path: SpecPath, _ draft: inout Draft) {
+  private func setLogin(_ host: AnsibleInventory.Host, _ path: SpecPath, _ draft: inout SpecDraft) {
     draft.set(path["address"], .string(address(host)), from: ssh("address", host), .kept)
     draft.copy(ssh("user", host), to: path["user"], .kept)
     if let port = ssh("port", host), let text = port.text {
-      draft.set(path["port"], Draft.scalar(text), from: port, .kept)
+      draft.set(path["port"], SpecDraft.scalar(text), from: port, .kept)
     }
     let key = ssh("identityFile", host)
     draft.copy(key, to: path["identityFile"], .kept)
@@ -78,7 +78,7 @@ struct KubesprayHosts {
     _ bastion: AnsibleInventory.Host,
     _ host: AnsibleInventory.Host,
     _ path: SpecPath,
-    _ draft: inout Draft
+    _ draft: inout SpecDraft
   ) {
     let (user, port) = (ssh("user", bastion) ?? ssh("user", host), ssh("port", bastion))
     let jump = HostConverter.jump(user: user?.text, address: address(bastion), port: port?.text)
@@ -86,14 +86,14 @@ struct KubesprayHosts {
     draft.warn(ssh("identityFile", bastion), "add the bastion's key to your agent or to ssh_config")
   }
 
-  private func setAddresses(_ own: Own, _ path: SpecPath, _ draft: inout Draft) {
+  private func setAddresses(_ own: Own, _ path: SpecPath, _ draft: inout SpecDraft) {
     var sources: [Source?] = []
     for family in cluster.families(&draft) {
       let (bound, access) = (own[family.address], own["access_\(family.address)"])
       sources.append(bound)
       guard let text = access?.text else { continue }
       if draft.same(access, as: .string(bound?.text ?? "")) { continue }
-      draft.ledger.omit(access, "hosts reach each other at nodeIP, not at \(text)")
+      draft.sourceSettings.omit(access, "hosts reach each other at nodeIP, not at \(text)")
     }
     let addresses = sources.compactMap { $0?.text }.joined(separator: ",")
     if !addresses.isEmpty { draft.set(path["nodeIP"], .string(addresses), from: sources, .kept) }
@@ -103,7 +103,7 @@ struct KubesprayHosts {
     _ host: AnsibleInventory.Host,
     hasEtcd: Bool,
     _ path: SpecPath,
-    _ draft: inout Draft
+    _ draft: inout SpecDraft
   ) {
     var roles = KubesprayCluster.roles(of: host)
     if roles == [.etcd] {
@@ -125,6 +125,6 @@ struct KubesprayHosts {
     let isTainted = roles.contains(.controlPlane) && !roles.contains(.worker)
     if isTainted { roles.append(.worker) }
     draft.set(path["roles"], .strings(roles.map(\.rawValue)), .kept)
-    if isTainted { draft.add(path["taints"], Draft.controlPlaneTaint) }
+    if isTainted { draft.add(path["taints"], SpecDraft.controlPlaneTaint) }
   }
 }

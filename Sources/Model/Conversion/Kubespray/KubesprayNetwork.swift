@@ -8,7 +8,7 @@ import YAML
 struct KubesprayNetwork {
   let cluster: KubesprayCluster
 
-  func convert(_ draft: inout Draft) {
+  func convert(_ draft: inout SpecDraft) {
     let used = cluster.families(&draft)
     let networks: [(String, String, KeyPath<KubesprayCluster.Family, String>)] = [
       ("podCIDR", "kube_pods_subnet", \.pods),
@@ -22,12 +22,12 @@ struct KubesprayNetwork {
       let texts = zip(sources, used).map { source, family -> String in
         source == nil ? family[keyPath: usual] : source?.text ?? ""
       }
-      let value = Draft.scalar(texts.map(NetworkConverter.masked).joined(separator: ","))
-      draft.set(Draft.network[key], value, from: sources, .kept)
+      let value = SpecDraft.scalar(texts.map(NetworkConverter.masked).joined(separator: ","))
+      draft.set(SpecDraft.network[key], value, from: sources, .kept)
     }
     let domain = cluster["dns_domain"] ?? cluster["cluster_name"]
     if !draft.same(domain, as: "cluster.local") {
-      draft.copy(domain, to: Draft.network["dnsDomain"], .kept)
+      draft.copy(domain, to: SpecDraft.network["dnsDomain"], .kept)
     }
     draft.same(cluster["cluster_name"], as: .string(domain?.text ?? ""))
     setPodNetwork(&draft)
@@ -40,8 +40,8 @@ struct KubesprayNetwork {
     }
   }
 
-  private func setPodNetwork(_ draft: inout Draft) {
-    let (plugin, path) = (cluster["kube_network_plugin"], Draft.network["cni"])
+  private func setPodNetwork(_ draft: inout SpecDraft) {
+    let (plugin, path) = (cluster["kube_network_plugin"], SpecDraft.network["cni"])
     switch cluster.podNetwork {
     case "calico", "cilium", "flannel", "none":
       PodNetworkConverter.set(
@@ -54,7 +54,7 @@ struct KubesprayNetwork {
       draft.set(path["type"], "none", from: plugin)
       draft.remark(plugin, PodNetworkConverter.noPodNetwork)
     case "kube-router":
-      draft.set(Draft.network["policy"], "kube-router", from: plugin)
+      draft.set(SpecDraft.network["policy"], "kube-router", from: plugin)
       draft.warn(plugin, "the spec has Kubewright's own pod network without BGP, and policies")
     default:
       draft.set(path["type"], "none")
@@ -65,8 +65,8 @@ struct KubesprayNetwork {
     }
   }
 
-  private func setKubeProxy(_ draft: inout Draft) {
-    let (mode, path) = (cluster["kube_proxy_mode"], Draft.network["proxy"])
+  private func setKubeProxy(_ draft: inout SpecDraft) {
+    let (mode, path) = (cluster["kube_proxy_mode"], SpecDraft.network["proxy"])
     var isRemoved = cluster.isOn("kube_proxy_remove", &draft)
     if cluster.podNetwork == "cilium" {
       let name = "cilium_kube_proxy_replacement"

@@ -26,7 +26,7 @@ struct KubesprayNode {
     "tls_min_version": "tlsMinVersion",
   ]
 
-  func convert(_ draft: inout Draft) {
+  func convert(_ draft: inout SpecDraft) {
     for (key, label) in variables["node_labels"]?.members ?? [] {
       guard !label.node.isNull, let text = label.node.text else { continue }
       draft.set(path["labels"][key], .string(text), from: label)
@@ -46,7 +46,7 @@ struct KubesprayNode {
     let config = path["kubelet"]["config"]
     for (name, field) in Self.kubeletFields {
       guard let text = variables[name]?.text else { continue }
-      draft.set(config[field], Draft.scalar(text), from: variables[name])
+      draft.set(config[field], SpecDraft.scalar(text), from: variables[name])
     }
     if let suites = variables["tls_cipher_suites"], !suites.isEmpty {
       draft.set(config["tlsCipherSuites"], suites.node.value, from: suites)

@@ -7,7 +7,7 @@ import Values
 struct KubesprayRegistries {
   let cluster: KubesprayCluster
 
-  func convert(_ draft: inout Draft) {
+  func convert(_ draft: inout SpecDraft) {
     func bare(_ url: String) -> String {
       url.replacing(#/^https?://|/+$/#, with: "")
     }

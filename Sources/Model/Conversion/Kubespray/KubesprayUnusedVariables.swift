@@ -86,14 +86,14 @@ struct KubesprayUnusedVariables {
     ["ansible_connection"]: "the spec uses SSH; remove a host's key ssh if it is this machine",
     ["kubeadm_patches"]: "write them as flags, or as kubelet.config",
     ["auto_renew_"]: "`kubewright up` renews certificates from your machine",
-    ["kube_image_repo", "registry_host", "files_repo", "docker_registry_mirrors"]: Draft
+    ["kube_image_repo", "registry_host", "files_repo", "docker_registry_mirrors"]: SpecDraft
       .mirrorAdvice,
   ]
 
-  func report(_ draft: inout Draft) {
+  func report(_ draft: inout SpecDraft) {
     let cache = cluster["enable_nodelocaldns"]
     if cluster.isOn("enable_nodelocaldns", &draft, usually: true) {
-      draft.ledger.omit(
+      draft.sourceSettings.omit(
         cache ?? cluster.root,
         "pods query CoreDNS directly",
         subject: "kubespray's DNS cache on each node (nodelocaldns_*) "
@@ -119,28 +119,29 @@ struct KubesprayUnusedVariables {
     draft.remark(
       cluster.root,
       routine: "kubespray's own variables",
-      "left out, because \(Draft.ownWay): \(list)"
+      "left out, because \(SpecDraft.ownWay): \(list)"
     )
   }
 
-  private func close(_ variable: AnsibleVariables.Variable, _ draft: inout Draft) {
+  private func close(_ variable: AnsibleVariables.Variable, _ draft: inout SpecDraft) {
     let (name, source) = (variable.name, variable.source)
     for place in variable.unresolved {
-      draft.ledger.omit(place, "only Ansible resolves templates and vault values")
+      draft.sourceSettings.omit(place, "only Ansible resolves templates and vault values")
     }
     draft.same(source, as: "", [], [:])
     if let known = Self.advice.first(where: { $0.key.contains { name.hasPrefix($0) } }) {
       draft.leaveOut(source, known.value)
     } else if let first = cluster[name], first.id != source.id,
-      first.leaves.allSatisfy(draft.ledger.isSettled), !draft.same(source, as: first.node.value)
+      first.leaves.allSatisfy(draft.sourceSettings.isSettled),
+      !draft.same(source, as: first.node.value)
     {
       draft.leaveOut(source, "the spec takes this variable from other hosts only")
     }
-    draft.ledger.close(source)
+    draft.sourceSettings.close(source)
   }
 
   /// Returns the prefixes of the variables whose feature is off on every host.
-  private func idlePrefixes(_ draft: inout Draft) -> [String] {
+  private func idlePrefixes(_ draft: inout SpecDraft) -> [String] {
     func sources(_ name: String) -> [Source] {
       cluster.variables.all.filter { $0.name == name }.map(\.source)
     }
@@ -160,7 +161,7 @@ struct KubesprayUnusedVariables {
         "kube_pods_subnet_ipv6", "kube_service_addresses_ipv6", "kube_network_node_prefix_ipv6",
       ]
     }
-    if draft.value(at: Draft.network["proxy"]["mode"])?.string == "none" {
+    if draft.value(at: SpecDraft.network["proxy"]["mode"])?.string == "none" {
       idle.append("kube_proxy_")
     }
     if cluster["kubeadm_patches"]?["enabled"]?.ansibleBool == false {

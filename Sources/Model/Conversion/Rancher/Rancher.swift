@@ -45,7 +45,7 @@ struct Rancher: Tool {
       && node.entries.contains { $0.value.entries.isEmpty && RancherKeys.isKnown($0.key) }
   }
 
-  func convert(into draft: inout Draft, choices: Conversion.Choices) throws {
+  func convert(into draft: inout SpecDraft, choices: Conversion.Choices) throws {
     let filled = documents.filter { !$0.members.isEmpty }
     let lists = filled.filter { RancherRegistries.recognizes($0.node) }
     let nodes = RancherNode.all(
@@ -74,7 +74,9 @@ struct Rancher: Tool {
     for list in lists { RancherRegistries.convert(list, into: &draft) }
   }
 
-  private func guess(_ nodes: [RancherNode], _ root: Source, _ draft: inout Draft) -> RancherTool {
+  private func guess(_ nodes: [RancherNode], _ root: Source, _ draft: inout SpecDraft)
+    -> RancherTool
+  {
     var signs: [(tool: RancherTool, why: String)] = []
     for node in nodes {
       for key in node.keys {

@@ -6,12 +6,12 @@ import Values
 /// The pod network and the add-ons that k3s and RKE2 install unless a file turns them off.
 struct RancherAddons {
   private static let addons = SpecPath("addons")
-  private static let cni = Draft.network["cni"]
+  private static let cni = SpecDraft.network["cni"]
 
   private let cluster: RancherCluster
   private let disabled: [Source]
 
-  init(_ cluster: RancherCluster, _ draft: inout Draft) {
+  init(_ cluster: RancherCluster, _ draft: inout SpecDraft) {
     self.cluster = cluster
     disabled = cluster["disable"].flatMap { FlagReader.names(in: $0, &draft) }
   }
@@ -23,12 +23,13 @@ struct RancherAddons {
   }
 
   /// Sets `value` for a component, or `none` if it is disabled.
-  private func set(_ path: SpecPath, _ value: JSONValue, for name: String, _ draft: inout Draft) {
+  private func set(_ path: SpecPath, _ value: JSONValue, for name: String, _ draft: inout SpecDraft)
+  {
     draft.set(path, value)
     for source in off(name) { draft.set(path, "none", from: source) }
   }
 
-  func convert(into draft: inout Draft) {
+  func convert(into draft: inout SpecDraft) {
     for source in off("coredns") { draft.set(Self.addons["dns"]["type"], "none", from: source) }
     set(Self.addons["metrics"], "metrics-server", for: "metrics-server", &draft)
     switch cluster.tool {
@@ -47,7 +48,7 @@ struct RancherAddons {
     differences(&draft)
   }
 
-  private func flannel(_ draft: inout Draft) {
+  private func flannel(_ draft: inout SpecDraft) {
     let backends: [String: JSONValue] = [
       "vxlan": "vxlan", "host-gw": "host-gw", "wireguard-native": "wireguard",
       "wireguard": "wireguard", "ipsec": "wireguard",
@@ -59,7 +60,7 @@ struct RancherAddons {
       guard let backend = backends[source.text ?? ""] else { continue }
       draft.set(Self.cni["backend"], backend, from: source, .kept)
     }
-    let policy = Draft.network["policy"]
+    let policy = SpecDraft.network["policy"]
     let key = "disable-network-policy"
     for source in cluster.on(key) { draft.set(policy, "none", from: source) }
     guard !draft.has(policy) else { return }
@@ -73,7 +74,7 @@ struct RancherAddons {
 
   /// Returns the first of a key's values that is `known` and not disabled, with the source values
   /// behind that choice.
-  private func choice(_ key: String, known: [String], usual: [String], _ draft: inout Draft)
+  private func choice(_ key: String, known: [String], usual: [String], _ draft: inout SpecDraft)
     -> (name: String, sources: [Source?])
   {
     let written = cluster[key].flatMap { FlagReader.names(in: $0, &draft) }
@@ -83,7 +84,7 @@ struct RancherAddons {
     return (name, sources.map { Optional($0) })
   }
 
-  private func podNetwork(_ draft: inout Draft) {
+  private func podNetwork(_ draft: inout SpecDraft) {
     let known = ["canal", "calico", "cilium", "flannel"]
     let (name, sources) = choice("cni", known: known, usual: ["canal"], &draft)
     PodNetworkConverter.set(
@@ -93,7 +94,7 @@ struct RancherAddons {
       in: &draft
     )
     guard name == "canal" else { return }
-    draft.set(Draft.network["policy"], "kube-router")
+    draft.set(SpecDraft.network["policy"], "kube-router")
     draft.warn(
       cluster.root,
       "flannel and kube-router replace Canal: NetworkPolicy works, but Calico's own objects do not"
@@ -101,7 +102,7 @@ struct RancherAddons {
   }
 
   /// The default is ingress-nginx, and Traefik in clusters that began with RKE2 1.36 or later.
-  private func ingress(_ draft: inout Draft) {
+  private func ingress(_ draft: inout SpecDraft) {
     let known = ["ingress-nginx", "traefik"]
     let usual = known.allSatisfy { off($0).isEmpty } ? known : []
     let (name, sources) = choice("ingress-controller", known: known, usual: usual, &draft)
@@ -114,7 +115,7 @@ struct RancherAddons {
     )
   }
 
-  private func differences(_ draft: inout Draft) {
+  private func differences(_ draft: inout SpecDraft) {
     let root = cluster.root
     let balancer =
       "there is no ServiceLB: LoadBalancer services get an address only if you set "

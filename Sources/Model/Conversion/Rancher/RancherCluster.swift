@@ -20,7 +20,7 @@ struct RancherCluster {
     servers = nodes.filter(\.isServer)
     // Use a scratch draft: reading a flag registers it for tracking, which only its converter
     // should do.
-    var scratch = Draft()
+    var scratch = SpecDraft()
     for (index, node) in nodes.enumerated() {
       for key in ["kubelet-arg", "kube-proxy-arg"] {
         for flag in node.flags(key, &scratch) {
@@ -42,31 +42,31 @@ struct RancherCluster {
       && self["datastore-endpoint"].isEmpty
   }
 
-  func convert(into draft: inout Draft) {
+  func convert(into draft: inout SpecDraft) {
     networks(&draft)
     RancherAddons(self, &draft).convert(into: &draft)
     proxy(&draft)
-    for server in servers { programs(of: server, &draft) }
+    for server in servers { components(of: server, &draft) }
     snapshots(&draft)
     security(&draft)
   }
 
   /// Whether a node's flag may become a setting of all nodes; if not, it is left out.
-  func isShared(_ flag: Flag, in key: String, _ draft: inout Draft) -> Bool {
+  func isShared(_ flag: Flag, in key: String, _ draft: inout SpecDraft) -> Bool {
     if let node = nodes.dropFirst(firstWithout[[key, flag.name, flag.value]] ?? 0).first {
-      draft.leaveOut(flag.source, "\(Draft.oneValue), and \(node.file) differs")
+      draft.leaveOut(flag.source, "\(SpecDraft.oneValue), and \(node.file) differs")
       return false
     }
-    draft.remark(flag.source, Draft.oneValue)
+    draft.remark(flag.source, SpecDraft.oneValue)
     return true
   }
 
-  private func networks(_ draft: inout Draft) {
+  private func networks(_ draft: inout SpecDraft) {
     let keys = [
       ("cluster-cidr", "podCIDR", "10.42.0.0/16"), ("service-cidr", "serviceCIDR", "10.43.0.0/16"),
     ]
     for (theirs, ours, usual) in keys {
-      draft.set(Draft.network[ours], .string(usual), .kept)
+      draft.set(SpecDraft.network[ours], .string(usual), .kept)
       for server in servers {
         NetworkConverter.set(
           network: ours,
@@ -76,18 +76,23 @@ struct RancherCluster {
         )
       }
     }
-    let services = draft.value(at: Draft.network["serviceCIDR"])?.string ?? ""
+    let services = draft.value(at: SpecDraft.network["serviceCIDR"])?.string ?? ""
     if let dns = CIDR(String(services.prefix { $0 != "," }))?.address(at: 10) {
       for source in self["cluster-dns"] { draft.same(source, as: .string(dns.description)) }
     }
     for source in self["cluster-domain"] {
-      draft.copy(source, to: Draft.network["dnsDomain"], .kept)
+      draft.copy(source, to: SpecDraft.network["dnsDomain"], .kept)
     }
     for source in self["service-node-port-range"] {
       NetworkConverter.set(nodePorts: source.text ?? "", from: source, in: &draft)
     }
     for port in self["https-listen-port"] where !draft.same(port, as: 6443) {
-      draft.set(Draft.controlPlane["apiPort"], Draft.scalar(port.text ?? ""), from: port, .kept)
+      draft.set(
+        SpecDraft.controlPlane["apiPort"],
+        SpecDraft.scalar(port.text ?? ""),
+        from: port,
+        .kept
+      )
     }
     for source in self["tls-san"] {
       for name in FlagReader.names(in: source, &draft) {
@@ -97,13 +102,13 @@ struct RancherCluster {
     // Clients may use these addresses, but they still get a warning: no node has them.
     for source in self["node-external-ip"] + self["advertise-address"] {
       for text in (source.text ?? "").split(separator: ",") where IPAddress(String(text)) != nil {
-        draft.add(Draft.controlPlane["extraSANs"], .string(String(text)))
+        draft.add(SpecDraft.controlPlane["extraSANs"], .string(String(text)))
       }
     }
   }
 
-  private func proxy(_ draft: inout Draft) {
-    let proxy = Draft.network["proxy"]
+  private func proxy(_ draft: inout SpecDraft) {
+    let proxy = SpecDraft.network["proxy"]
     let paths = [
       "proxy-mode": proxy["mode"], "ipvs-scheduler": proxy["config"]["ipvs"]["scheduler"],
       "ipvs-strict-arp": proxy["config"]["ipvs"]["strictARP"],
@@ -116,24 +121,24 @@ struct RancherCluster {
           draft.same(flag.source, as: "0.0.0.0")
           draft.leaveOut(flag.source, "kube-proxy takes the host's nodeIP")
         } else if let path = paths[flag.name], isShared(flag, in: "kube-proxy-arg", &draft) {
-          draft.set(path, Draft.scalar(flag.value), from: flag.source)
+          draft.set(path, SpecDraft.scalar(flag.value), from: flag.source)
         }
       }
     }
     for source in on("disable-kube-proxy") { draft.set(proxy["mode"], "none", from: source) }
   }
 
-  private func programs(of server: RancherNode, _ draft: inout Draft) {
-    let apiServer = Draft.controlPlane["apiServer"]
-    let programs = [
+  private func components(of server: RancherNode, _ draft: inout SpecDraft) {
+    let apiServer = SpecDraft.controlPlane["apiServer"]
+    let components = [
       ("kube-apiserver-arg", apiServer), ("etcd-arg", SpecPath("etcd")),
-      ("kube-controller-manager-arg", Draft.controlPlane["controllerManager"]),
-      ("kube-scheduler-arg", Draft.controlPlane["scheduler"]),
+      ("kube-controller-manager-arg", SpecDraft.controlPlane["controllerManager"]),
+      ("kube-scheduler-arg", SpecDraft.controlPlane["scheduler"]),
     ]
     let files =
       server.flags("audit-policy-file", as: "audit-policy-file")
       + server.flags("pod-security-admission-config-file", as: "admission-control-config-file")
-    for (key, path) in programs {
+    for (key, path) in components {
       let flags = (path == apiServer ? files : []) + server.flags(key, &draft)
       FlagConverter.set(flags: flags, of: path, in: &draft)
     }
@@ -142,7 +147,7 @@ struct RancherCluster {
     }
   }
 
-  private func snapshots(_ draft: inout Draft) {
+  private func snapshots(_ draft: inout SpecDraft) {
     let path = SpecPath("etcd", "snapshots")
     if hasSQLite {
       draft.remark(root, routine: "etcd", "the database is etcd, with snapshots, instead of SQLite")
@@ -172,7 +177,7 @@ struct RancherCluster {
     return Int(fields[1]) == nil ? nil : 24
   }
 
-  private func security(_ draft: inout Draft) {
+  private func security(_ draft: inout SpecDraft) {
     for source in self["secrets-encryption-provider"] {
       draft.copy(source, to: SpecPath("secretsEncryption", "provider"))
     }
@@ -182,7 +187,7 @@ struct RancherCluster {
       }
     }
     for profile in self["profile"] where profile.text?.hasPrefix("cis") == true {
-      draft.set(Draft.controlPlane["podSecurity"], "restricted", from: profile)
+      draft.set(SpecDraft.controlPlane["podSecurity"], "restricted", from: profile)
       draft.warn(
         profile,
         "RKE2's NetworkPolicy objects for default, kube-public "

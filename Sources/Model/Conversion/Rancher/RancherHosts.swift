@@ -35,13 +35,13 @@ struct RancherHosts {
     self.hosts = hosts
   }
 
-  func convert(into draft: inout Draft) throws {
+  func convert(into draft: inout SpecDraft) throws {
     HostConverter.keepSwap(in: &draft)
     var taken = Set(cluster.nodes.flatMap(\.addresses))
     var number: Int = 0
     for (index, host) in hosts.enumerated() {
       try Task.checkCancellation()
-      let path = Draft.hosts[index]
+      let path = SpecDraft.hosts[index]
       let source = host.node?["node-name"].last
       number = max(number, index + 1)
       while taken.contains("node-\(number)") { number += 1 }
@@ -72,7 +72,7 @@ struct RancherHosts {
   }
 
   /// Servers run pods, and have no taint unless their file has one.
-  private func roles(of host: Host, _ path: SpecPath, _ draft: inout Draft) {
+  private func roles(of host: Host, _ path: SpecPath, _ draft: inout SpecDraft) {
     guard host.isServer else { return draft.set(path["roles"], ["worker"], .kept) }
     let keys: [(role: Role, key: String)] = [
       (.etcd, "disable-etcd"), (.controlPlane, "disable-apiserver"), (.worker, "disable-agent"),
@@ -90,7 +90,7 @@ struct RancherHosts {
     of node: RancherNode,
     _ login: SSHSpec?,
     _ path: SpecPath,
-    _ draft: inout Draft
+    _ draft: inout SpecDraft
   ) {
     let sources = node["node-ip"]
     guard !sources.isEmpty else { return }
@@ -104,7 +104,12 @@ struct RancherHosts {
 
   /// Returns a group for a node's settings if there are hosts without a file, which may need the
   /// same settings.
-  private func group(_ name: String, of node: RancherNode, _ host: SpecPath, _ draft: inout Draft)
+  private func group(
+    _ name: String,
+    of node: RancherNode,
+    _ host: SpecPath,
+    _ draft: inout SpecDraft
+  )
     -> SpecPath?
   {
     let keys = Self.settings.filter { !node[$0].isEmpty }
@@ -123,7 +128,7 @@ struct RancherHosts {
     of node: RancherNode,
     host: SpecPath,
     shared: SpecPath,
-    _ draft: inout Draft
+    _ draft: inout SpecDraft
   ) {
     var flags = node.flags("node-label", as: "node-labels")
     flags += node.flags("node-taint", as: "register-with-taints")

@@ -31,7 +31,7 @@ enum RancherKeys {
   ]
 
   private static let reasons: KeyValuePairs<String, String> = [
-    "token token-file agent-token* write-kubeconfig*": Draft.ownWay,
+    "token token-file agent-token* write-kubeconfig*": SpecDraft.ownWay,
     "server": "nodes find the control planes; for a load balancer, set controlPlane.endpoint",
     "cluster-init datastore-*": "the cluster runs its own etcd",
     "cluster-dns": "the DNS server has the tenth address of the service network",
@@ -41,7 +41,7 @@ enum RancherKeys {
     "etcd-snapshot-retention": "set etcd.snapshots.keep",
     "data-dir": "mount the disk at /var/lib/etcd, or set runtime.containerd.root",
     "default-local-storage-path": "mount the disk at /opt/local-path-provisioner",
-    "system-default-registry *-image": Draft.mirrorAdvice,
+    "system-default-registry *-image": SpecDraft.mirrorAdvice,
     "embedded-registry": "add the chart of Spegel to spec.charts (docs/registries.md#mirrors)",
     "private-registry": "name that file with another --from",
     "disable-default-registry-endpoint": "nodes try the registry itself after its mirrors",
@@ -95,7 +95,7 @@ enum RancherKeys {
   }
 
   /// Marks the values that match Kubewright's as handled, and records why the others are omitted.
-  static func explain(_ node: RancherNode, _ draft: inout Draft) {
+  static func explain(_ node: RancherNode, _ draft: inout SpecDraft) {
     let isAgent = !node.isServer
     for key in node.keys {
       let reason = reasons.first { has($0.key, key) }?.value

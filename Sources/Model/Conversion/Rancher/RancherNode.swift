@@ -13,7 +13,7 @@ struct RancherNode {
   /// A later file replaces the value of `key`, and appends that of `key+`.
   ///
   /// Source: k3s pkg/configfilearg/parser.go, readConfigFile.
-  static func all(in documents: [Source], _ draft: inout Draft) -> [Self] {
+  static func all(in documents: [Source], _ draft: inout SpecDraft) -> [Self] {
     var nodes: [Self] = []
     var files: [String: [Source]] = Dictionary(grouping: documents, by: mainFile)
     for file in documents.map(mainFile) {
@@ -42,8 +42,8 @@ struct RancherNode {
 
   private static func mainFile(_ document: Source) -> String {
     let path = document.position.file
-    let folder = path[..<(path.lastIndex(of: "/") ?? path.startIndex)]
-    return folder.hasSuffix(".d") ? String(folder.dropLast(2)) : path
+    let directory = path[..<(path.lastIndex(of: "/") ?? path.startIndex)]
+    return directory.hasSuffix(".d") ? String(directory.dropLast(2)) : path
   }
 
   var keys: [String] { values.keys.sorted() }
@@ -77,7 +77,7 @@ struct RancherNode {
     return sources.compactMap(\.text).flatMap { $0.split(separator: ",") }.map { $0.lowercased() }
   }
 
-  func flags(_ key: String, _ draft: inout Draft) -> [Flag] {
+  func flags(_ key: String, _ draft: inout SpecDraft) -> [Flag] {
     self[key].flatMap { FlagReader.flags(in: $0, &draft) }
   }
 

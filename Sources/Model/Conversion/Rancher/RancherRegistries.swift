@@ -14,7 +14,7 @@ enum RancherRegistries {
       || configs.contains { $0.value["auth"] != nil || $0.value["tls"] != nil }
   }
 
-  static func convert(_ root: Source, into draft: inout Draft) {
+  static func convert(_ root: Source, into draft: inout SpecDraft) {
     draft.remark(root, "all hosts get these registries")
     for (name, mirror) in Self.named(in: root["mirrors"], &draft) {
       // Without its rewrites, a mirror could serve another image of the same name.
@@ -33,7 +33,7 @@ enum RancherRegistries {
     }
   }
 
-  private static func named(in source: Source?, _ draft: inout Draft) -> [(String, Source)] {
+  private static func named(in source: Source?, _ draft: inout SpecDraft) -> [(String, Source)] {
     var found: [(String, Source)] = []
     for (key, value) in source?.members ?? [] {
       if key.contains(where: { "*/@".contains($0) }) {
@@ -45,7 +45,7 @@ enum RancherRegistries {
     return found
   }
 
-  private static func add(_ endpoint: Source, of name: String, _ draft: inout Draft) {
+  private static func add(_ endpoint: Source, of name: String, _ draft: inout SpecDraft) {
     let form = #/(https?://)?([^/@?]+)(?:/v2(/[^@?]*[^/@?])?)?/?/#
     guard let match = endpoint.text?.wholeMatch(of: form) else {
       return draft.leaveOut(endpoint, "a mirror has the form https://HOST or https://HOST/v2/PATH")
@@ -63,7 +63,7 @@ enum RancherRegistries {
     }
   }
 
-  private static func login(_ auth: Source?, at name: String, _ draft: inout Draft) {
+  private static func login(_ auth: Source?, at name: String, _ draft: inout SpecDraft) {
     draft.leaveOut(auth, "a login in spec.registries has a username and a passwordFile")
     guard let user = auth?["username"]?.text, let password = auth?["password"]?.text else { return }
     let path = RegistryConverter.registry(name, in: &draft)
@@ -77,7 +77,7 @@ enum RancherRegistries {
     )
   }
 
-  private static func tls(_ tls: Source?, of name: String, _ draft: inout Draft) {
+  private static func tls(_ tls: Source?, of name: String, _ draft: inout SpecDraft) {
     draft.same(tls?["insecure_skip_verify"], as: false)
     draft.leaveOut(tls?["insecure_skip_verify"], "nodes verify each registry: set its caFile")
     guard let source = tls?["ca_file"], let theirs = source.text else { return }

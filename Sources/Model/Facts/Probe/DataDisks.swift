@@ -40,8 +40,11 @@ package struct DataDisks: Sendable, Equatable, Codable {
 
   /// The directories that the probe follows, besides those in the configuration of a runtime.
   static let directories: [String] =
-    ["/var/lib/kubewright", "/var/lib/kubelet", "/var/lib/etcd", HostSnapshot.folder, localVolumes]
-    + Probe.storageFolders
+    [
+      "/var/lib/kubewright", "/var/lib/kubelet", "/var/lib/etcd", HostSnapshot.directory,
+      localVolumes,
+    ]
+    + Probe.storageDirectories
 
   /// The services that keep data in these directories.
   static let services: [String] = ["containerd", "crio", "docker", "etcd", "kubelet"].map {

@@ -116,8 +116,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var etcdData: String?
   /// The cgroup driver of an installed kubelet.
   package var kubeletDriver: String?
-  /// The directories in `Probe.programFolders` that are on read-only file systems; nil if there are
-  /// none.
+  /// The directories in `Probe.binaryDirectories` that are on read-only file systems; nil if there
+  /// are none.
   package var readOnlyFolders: [String]?
   /// The file from which cloud-init writes /etc/hosts at each boot; nil if it does not.
   package var hostsTemplate: String?
@@ -249,10 +249,16 @@ package struct HostFacts: Sendable, Equatable, Codable {
 
 package struct ListeningPort: Sendable, Hashable, Codable {
   package var port: Int
-  package var program: String
-  package init(port: Int, program: String) {
+  package var binary: String
+
+  private enum CodingKeys: String, CodingKey {
+    case port
+    case binary = "program"
+  }
+
+  package init(port: Int, binary: String) {
     self.port = port
-    self.program = program
+    self.binary = binary
   }
 }
 

@@ -5,7 +5,7 @@ package import Values
 /// A snapshot of etcd on a host.
 package struct HostSnapshot: Sendable, Equatable, Codable {
   /// Where members keep their snapshots.
-  package static let folder = "/var/lib/etcd-snapshots"
+  package static let directory = "/var/lib/etcd-snapshots"
 
   package var path: String
   /// The snapshot's age at the time of the probe, by the host's clock.
@@ -17,7 +17,7 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
 
   /// Reads the age and the path in a line of the probe.
   init?(_ words: [String]) {
-    guard words.count == 2, let age = Int(words[0]), words[1].hasPrefix("\(Self.folder)/") else {
+    guard words.count == 2, let age = Int(words[0]), words[1].hasPrefix("\(Self.directory)/") else {
       return nil
     }
     self.init(path: words[1], ageSeconds: max(0, age))
@@ -40,7 +40,7 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
 
   /// Returns the file that an upgrade to `release` saves first.
   package static func path(before release: KubernetesVersion) -> String {
-    "\(folder)/before-\(release).db"
+    "\(directory)/before-\(release).db"
   }
 
   /// Returns the command that restores the data from before the first upgrade beyond `minor`.

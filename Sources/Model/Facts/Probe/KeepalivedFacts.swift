@@ -29,7 +29,7 @@ package struct KeepalivedFacts: Sendable, Equatable, Codable {
 }
 
 /// Asks a host which neighbor on its link owns an address.
-package enum Neighbour {
+package enum NeighborProbe {
   package static func script(for address: IPAddress, on interface: String) -> String {
     Shell.library(PackageResources.neighbour_sh)
       + "\nneighbour \(Shell.command([address.description, interface]))\n"

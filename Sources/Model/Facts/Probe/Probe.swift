@@ -41,7 +41,7 @@ package enum Probe {
       "/var/lib/etcd/restore-by-kubewright",
       "/etc/etcd/founded", "/var/lib/kubelet/pods",
       "/var/lib/kubewright", "/usr/local/libexec/kubewright-nodes",
-      "/var/run/docker.sock", "/etc/Eos-release", "/etc/arista-release", mountedPrograms,
+      "/var/run/docker.sock", "/etc/Eos-release", "/etc/arista-release", mountedBinaries,
       crioRuntime, projectContainerd, fapolicyd,
     ] + kubeadmFiles + InterfaceManager.allCases.map(\.path)
 
@@ -55,7 +55,7 @@ package enum Probe {
   package static let crioRuntime = "/etc/crio/crio.conf.d/15-kubewright-runc.conf"
 
   /// The directory that Kubewright mounts at /usr/local where /usr is read-only.
-  package static let mountedPrograms = "/opt/kubewright-usr-local"
+  package static let mountedBinaries = "/opt/kubewright-usr-local"
 
   /// Where kubeadm's packages put settings for kubelet.service.
   ///
@@ -86,7 +86,7 @@ package enum Probe {
   ]
 
   /// The directories for Kubewright's binaries and for packaged binaries.
-  package static let programFolders = ["/usr/local/bin", "/opt", "/usr"]
+  package static let binaryDirectories = ["/usr/local/bin", "/opt", "/usr"]
 
   /// systemd units of time services.
   static let timeServices = [
@@ -101,7 +101,7 @@ package enum Probe {
   static let filterServices = ["firewalld.service"]
 
   /// The directories in which runtimes store images.
-  static let storageFolders = [
+  static let storageDirectories = [
     "/var/lib/containerd", "/var/lib/containers/storage", "/var/lib/docker",
   ]
 
@@ -109,14 +109,14 @@ package enum Probe {
   static let storageFunctions = Shell.library(PackageResources.storage_sh)
 
   /// Returns the script for the host's sh; `parse` reads its output.
-  package static func program() -> String {
+  package static func script() -> String {
     let lists = [
       "tools": tools, "paths": paths, "foreign_paths": foreignPaths,
       "time_services": timeServices, "services": timeServices + filterServices,
-      "storage_folders": storageFolders, "manifests": [manifestPath, flashManifestPath],
-      "static_pods": staticPods, "program_folders": programFolders,
+      "storage_folders": storageDirectories, "manifests": [manifestPath, flashManifestPath],
+      "static_pods": staticPods, "program_folders": binaryDirectories,
       "keepalived_configuration": [keepalivedConfiguration], "network_script": [networkScript],
-      "snapshot_folder": [HostSnapshot.folder], "silent_systemd": [String(silentSystemd)],
+      "snapshot_folder": [HostSnapshot.directory], "silent_systemd": [String(silentSystemd)],
       "data_directories": DataDisks.directories, "data_services": DataDisks.services,
       "accept_disks": [DataDisks.acceptance],
     ]

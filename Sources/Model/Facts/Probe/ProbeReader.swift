@@ -109,8 +109,10 @@ struct ProbeReader {
     case "logind": found.delaysShutdown = value == "LoadState=loaded" ? true : nil
     case "kubelet-driver": found.kubeletDriver = value
     case "hosts-template":
-      let folder = "/etc/cloud/templates/"
-      guard value.hasPrefix(folder), !value.dropFirst(folder.count).contains("/") else { return }
+      let directory = "/etc/cloud/templates/"
+      guard value.hasPrefix(directory), !value.dropFirst(directory.count).contains("/") else {
+        return
+      }
       found.hostsTemplate = value
     case "docker-driver": dockerDriver = value.isEmpty ? nil : value
     case "flash-fs", "flash-free-kib", "flash-mode", "flash-home", "flash-hook-exits":
@@ -191,7 +193,7 @@ struct ProbeReader {
       guard found.idleTimeService == nil, Probe.timeServices.contains(value) else { return }
       found.idleTimeService = value
     case "no-file-types":
-      guard Probe.storageFolders.contains(value) else { return }
+      guard Probe.storageDirectories.contains(value) else { return }
       found.withoutFileTypes = (found.withoutFileTypes ?? []) + [value]
     case "virtual-ip", "keepalived-address", "keepalived-router":
       var keepalived = found.keepalived ?? KeepalivedFacts()
@@ -206,7 +208,7 @@ struct ProbeReader {
       guard words.count == 2 else { return }
       found.managedInstance = ManagedInstance(id: words[0], region: words[1])
     case "read-only":
-      guard Probe.programFolders.contains(value) else { return }
+      guard Probe.binaryDirectories.contains(value) else { return }
       found.readOnlyFolders = (found.readOnlyFolders ?? []) + [value]
     case "static-pod":
       guard Probe.staticPods.contains(value) else { return }
@@ -257,9 +259,9 @@ struct ProbeReader {
       separator: "\"",
       omittingEmptySubsequences: false
     )
-    let program = names.count > 2 ? String(names[1]) : ""
+    let binary = names.count > 2 ? String(names[1]) : ""
     guard !found.listening.contains(where: { $0.port == port }) else { return }
-    found.listening.append(ListeningPort(port: port, program: program))
+    found.listening.append(ListeningPort(port: port, binary: binary))
   }
 
   /// Finds the version in `containerd github.com/containerd/containerd 1.6.20~ds1 …` or `v1.7.2`.
@@ -295,12 +297,12 @@ struct ProbeReader {
     facts.hasNameServer = !setup.podResolvers.allSatisfy(HostSetup.isLocal)
     if runsSystemd { facts.initSystem = "systemd" }
     // openSUSE may have dnf as well, but its repositories are configured for zypper.
-    let managers: [(program: String, PackageManager)] = [
+    let managers: [(binary: String, PackageManager)] = [
       ("apt-get", .apt), ("zypper", .zypper), ("dnf", .dnf), ("yum", .yum),
     ]
-    facts.packageManager = managers.first { facts.tools[$0.program] != nil }?.1
+    facts.packageManager = managers.first { facts.tools[$0.binary] != nil }?.1
     facts.addresses.sort()
-    facts.listening.sort { ($0.port, $0.program) < ($1.port, $1.program) }
+    facts.listening.sort { ($0.port, $0.binary) < ($1.port, $1.binary) }
     let words = header.split(separator: " ")
     if words.count == 3, words[0] == "kubewright-manifest" {
       facts.manifestCluster = Self.printable(String(words[2]))

@@ -30,7 +30,7 @@ package struct SystemSettings: Sendable, Equatable, Codable {
   package init() {}
 
   /// The directories that system.sh checks for noexec.
-  package static let programs = "/usr/local/bin"
+  package static let binaries = "/usr/local/bin"
   package static let plugins = "/opt/cni/bin"
 
   private static let backends = [
@@ -47,7 +47,7 @@ package struct SystemSettings: Sendable, Equatable, Codable {
       ProbeReader.append(value.lowercased(), to: &entries)
       proxyExceptions = entries
     case "noexec":
-      guard words.count == 2, [Self.programs, Self.plugins].contains(words[0]) else { return }
+      guard words.count == 2, [Self.binaries, Self.plugins].contains(words[0]) else { return }
       noexecMounts[words[0]] = words[1]
     case "other-drops":
       guard words.count == 2, Self.backends.contains(words[0]) else { return }

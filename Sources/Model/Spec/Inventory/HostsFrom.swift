@@ -105,7 +105,7 @@ struct HostsFrom: Sendable {
     var message =
       "the file is cut off, or is not JSON: write it again, without comments and trailing commas, "
       + "or with `terraform output -json` or `ansible-inventory -i INVENTORY --list`"
-    do throws(YAMLFault) {
+    do throws(YAMLError) {
       let root = try YAMLReader.document(text, file: start.file)
       if let root, isJSON { return root }
       if root == nil {

@@ -88,7 +88,7 @@ struct InventoryHosts {
         )
       }
     }
-    let ssh = Self.ssh(of: host, own: ShortLogin.expanded(in: entry)["ssh"], &context)
+    let ssh = Self.ssh(of: host, own: SSHShorthand.expanded(in: entry)["ssh"], &context)
     entry["ssh"] = ssh
     return entry
   }

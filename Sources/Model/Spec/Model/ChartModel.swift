@@ -45,7 +45,7 @@ enum ChartModel {
     .optional(
       "login",
       \.login,
-      .record(start: RegistryLogin(), login),
+      .record(start: RegistryCredentials(), login),
       absent: "none",
       change: .nextRun
     ) {
@@ -142,7 +142,7 @@ enum ChartModel {
     }
   }
 
-  private static let login: [Field<RegistryLogin>] = [
+  private static let login: [Field<RegistryCredentials>] = [
     .required("username", \.username, .registryUser, change: .nextRun) {
       "The user, or the name of the token."
     },

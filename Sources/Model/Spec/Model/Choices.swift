@@ -220,8 +220,8 @@ extension Codec where Value == ArtifactsSpec.Source {
             + "`ARCH/images/*.tar` or `images/*.tar`, relative to this file. Every worker loads "
             + "the images.",
           codec: .path("a directory", example: "programs"),
-          make: { .folder($0) },
-          get: { if case .folder(let path) = $0 { path } else { nil } }
+          make: { .directory($0) },
+          get: { if case .directory(let path) = $0 { path } else { nil } }
         ),
         Pair(
           key: "bundle",

@@ -211,7 +211,7 @@ extension DecodingContext {
       at: position,
       "\(Excerpt.quoted(word)) is not \(noun)",
       allowed: words,
-      suggestion: NearestSpelling.of(word, among: words) ?? OtherNames.value(word, among: words)
+      suggestion: NearestSpelling.of(word, among: words) ?? KeySynonyms.value(word, among: words)
     )
   }
 }

@@ -189,7 +189,7 @@ extension DecodingContext {
     _ fields: [Field<Root>],
     into root: inout Root
   ) {
-    if let text = node.text, let key = OtherNames.gluedKey(text, among: fields.map(\.key)) {
+    if let text = node.text, let key = KeySynonyms.gluedKey(text, among: fields.map(\.key)) {
       return reject(path, at: node.position, "put a space after the colon of '\(key):'")
     }
     if let word = node.text, let first = fields.first,
@@ -260,12 +260,12 @@ extension DecodingContext {
       report("is unknown")
       return nil
     }
-    if let key = OtherNames.gluedKey(entry.key, among: keys) {
+    if let key = KeySynonyms.gluedKey(entry.key, among: keys) {
       error(path, at: entry.keyPosition, "put a space after the colon of '\(key):'")
       return key
     }
-    let same = OtherNames.key(entry.key, among: keys)
-    if same == nil, let place = OtherNames.place(of: entry.key) {
+    let same = KeySynonyms.key(entry.key, among: keys)
+    if same == nil, let place = KeySynonyms.place(of: entry.key) {
       error(path[entry.key], at: entry.keyPosition, "is unknown here: use \(place)")
       return nil
     }

@@ -58,7 +58,7 @@ enum HostModel {
     .layer("group", groupName.shape, "The group in `spec.groups` whose keys the host gets.") {
       _ = groupName.read($0, $1, &$2)
     },
-    ShortLogin.allowed(in: ssh(with: [address] + login)),
+    SSHShorthand.allowed(in: ssh(with: [address] + login)),
     .conditional(
       "nodeIP",
       \.nodeIPs,

@@ -5,17 +5,17 @@ import Values
 
 /// The keys that replace the catalog's releases, digests and images.
 enum PinModel {
-  private static let programs: [String] = Software.allCases.filter { !$0.hasOwnKey }.map(\.rawValue)
+  private static let binaries: [String] = Software.allCases.filter { !$0.hasOwnKey }.map(\.rawValue)
   private static let addons: [String] = Addon.all.map(\.name)
 
   static let versions: Field<ClusterSpec> = .conditional(
     "versions",
     \.artifacts.versions,
-    Codec<[String: String]>.map(keys: program, values: release),
+    Codec<[String: String]>.map(keys: binary, values: release),
     none: [:],
     absent: "the releases that come with Kubewright",
     change: .limited("An older minor of containerd.")
-  ) { "The releases of these components: \(programs.joined(separator: ", "))." }
+  ) { "The releases of these components: \(binaries.joined(separator: ", "))." }
 
   static let digests: Field<ClusterSpec> = .conditional(
     "digests",
@@ -44,13 +44,13 @@ enum PinModel {
     )
   }
 
-  private static var program: Codec<String> {
+  private static var binary: Codec<String> {
     Codec<String>.text("a program", example: "runc", pattern: "^[a-z-]+$") {
       (text) throws(ParseError) in
       if let software = Software(rawValue: text), software.hasOwnKey {
         throw ParseError("is unknown here: use spec.\(software.key)")
       }
-      try require(text, among: programs)
+      try require(text, among: binaries)
       return text
     }
   }

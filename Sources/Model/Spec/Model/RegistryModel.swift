@@ -31,7 +31,7 @@ enum RegistryModel {
     .optional(
       "login",
       \.login,
-      .record(start: RegistryLogin(), login),
+      .record(start: RegistryCredentials(), login),
       absent: "none",
       change: .applied
     ) {
@@ -42,7 +42,7 @@ enum RegistryModel {
     },
   ]
 
-  private static let login: [Field<RegistryLogin>] = [
+  private static let login: [Field<RegistryCredentials>] = [
     .required("username", \.username, .registryUser, change: .applied) {
       "The user, or the name of the token."
     },

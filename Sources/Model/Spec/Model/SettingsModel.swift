@@ -110,7 +110,7 @@ enum SettingsModel {
     .optional(
       "login",
       \.login,
-      .record(start: RegistryLogin(), proxyLogin),
+      .record(start: RegistryCredentials(), proxyLogin),
       absent: "none",
       change: .applied
     ) {
@@ -121,7 +121,7 @@ enum SettingsModel {
     },
   ]
 
-  private static let proxyLogin: [Field<RegistryLogin>] = [
+  private static let proxyLogin: [Field<RegistryCredentials>] = [
     .required("username", \.username, .registryUser, change: .applied) { "The user." },
     .required(
       "passwordFile",

@@ -5,8 +5,8 @@ import Values
 /// Finds the edits of a spec that `up` alone does not apply everywhere.
 package enum DeferredChanges {
   /// Returns a warning for each such key, which says how to finish its change.
-  package static func warnings(from former: ClusterSpec, to wanted: ClusterSpec) -> [String] {
-    let (old, new) = (ClusterModel.codec.write(former), ClusterModel.codec.write(wanted))
+  package static func warnings(from previous: ClusterSpec, to wanted: ClusterSpec) -> [String] {
+    let (old, new) = (ClusterModel.codec.write(previous), ClusterModel.codec.write(wanted))
     return warnings(ClusterModel.shapes, at: "", old, new).distinct
   }
 
@@ -28,9 +28,9 @@ package enum DeferredChanges {
       case .record(let inner): found += warnings(inner, at: "\(key).", old, new)
       case .list(.record(let inner), _):
         // Added and removed items have no previous value to keep.
-        let former = Dictionary(grouping: old?.array ?? []) { $0["name"]?.string }
+        let previous = Dictionary(grouping: old?.array ?? []) { $0["name"]?.string }
         for item in new?.array ?? [] {
-          guard let name = item["name"]?.string, let twin = former[name]?.first else { continue }
+          guard let name = item["name"]?.string, let twin = previous[name]?.first else { continue }
           found += warnings(inner, at: "\(key)[].", twin, item)
         }
       default: break

@@ -103,7 +103,7 @@ package enum SpecExample {
       roleARN: "arn:aws:iam::123456789012:role/hybrid-nodes",
       certificates: "certificates"
     )
-    spec.artifacts.sources = [.folder("programs"), .published]
+    spec.artifacts.sources = [.directory("programs"), .published]
     spec.hosts[0].name = "rack-1"
     spec.hosts[0].ssh?.user = "admin"
     spec.hosts[0].nodeIP = IPAddress(raw: 0xC000_020B)

@@ -23,16 +23,16 @@ extension SpecKey {
     self.init(
       name: field.key,
       path: path,
-      type: Self.plain(KeyWords.value(of: field.shape, at: path)),
+      type: Self.plain(KeyDescription.value(of: field.shape, at: path)),
       meaning: Self.plain(field.doc),
       change: Self.plain(Self.sentence(of: field.change))
     )
     switch field.presence {
     case .required: break
     case .group: ifLeftOut = "the defaults of its keys"
-    case .defaulted, .optional: ifLeftOut = Self.plain(KeyWords.presence(of: field))
+    case .defaulted, .optional: ifLeftOut = Self.plain(KeyDescription.presence(of: field))
     }
-    for (words, _) in KeyWords.choices(in: field.shape, key: field.key) {
+    for (words, _) in KeyDescription.choices(in: field.shape, key: field.key) {
       choices += words.map { "`\($0.word)`: \(Self.plain($0.doc))" }
     }
     switch field.shape {

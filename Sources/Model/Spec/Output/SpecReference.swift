@@ -69,8 +69,8 @@ private struct Page {
     add("## \(title)")
     let rows = fields.map { field -> String in
       let inner: String = path.isEmpty ? field.key : "\(path).\(field.key)"
-      return "| `\(field.key)` | \(KeyWords.value(of: field.shape, at: inner)) "
-        + "| \(KeyWords.presence(of: field)) | \(field.doc) | \(text(of: field.change)) |"
+      return "| `\(field.key)` | \(KeyDescription.value(of: field.shape, at: inner)) "
+        + "| \(KeyDescription.presence(of: field)) | \(field.doc) | \(text(of: field.change)) |"
     }
     add(
       (["| key | value | if left out | meaning | a change |", "|---|---|---|---|---|"] + rows)
@@ -79,7 +79,7 @@ private struct Page {
         )
     )
     for field in fields {
-      for (shape, name) in KeyWords.choices(in: field.shape, key: field.key) {
+      for (shape, name) in KeyDescription.choices(in: field.shape, key: field.key) {
         add(
           "`\(name)` is one of:\n"
             + shape.map { "- `\($0.word)`: \($0.doc)" }.joined(separator: "\n")
@@ -115,7 +115,7 @@ private struct Page {
 }
 
 /// The words for a key's value and default, in Markdown.
-enum KeyWords {
+enum KeyDescription {
   static func choices(in shape: Shape, key: String) -> [([Choice], String)] {
     switch shape {
     case .choice(let choices) where choices.count > 1: return [(choices, key)]

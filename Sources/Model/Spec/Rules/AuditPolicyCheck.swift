@@ -58,7 +58,7 @@ package struct AuditPolicyCheck {
   }
 
   /// Returns the first document; the API server does not even parse the others.
-  private static func firstDocument(of text: String, file: String) throws(YAMLFault) -> YAMLNode? {
+  private static func firstDocument(of text: String, file: String) throws(YAMLError) -> YAMLNode? {
     let lines = text.split(whereSeparator: \.isNewline).drop { line in
       "#%".contains(line.first(where: { !$0.isWhitespace }) ?? Character("#"))
     }

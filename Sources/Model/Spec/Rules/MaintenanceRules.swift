@@ -67,7 +67,7 @@ enum MaintenanceRules {
     guard !unknown.isEmpty else { return }
     context.error(
       path,
-      "has no known_hosts file, so set ssh.hostKey for \(ShortList.of(unknown)), such as accept-new"
+      "has no known_hosts file, so set ssh.hostKey for \(NameList.of(unknown)), such as accept-new"
     )
   }
 }

@@ -231,9 +231,9 @@ enum NetworkRules {
       + " kube-proxy mode other than `userspace`."
   ) { spec, context in
     guard spec.network.policy != .none, context.isSound(VersionRules.version),
-      let obstacle = spec.policyObstacle
+      let blocker = spec.policyBlocker
     else { return }
-    context.error(SpecPath("spec", "network", "policy"), obstacle, allowed: ["none"])
+    context.error(SpecPath("spec", "network", "policy"), blocker, allowed: ["none"])
   }
 
   private static func checkSubnets(
@@ -276,7 +276,7 @@ enum NetworkRules {
 
 extension ClusterSpec {
   /// Why kube-router cannot run in this cluster, whatever its hosts are; nil if it can.
-  package var policyObstacle: String? {
+  package var policyBlocker: String? {
     let minor = kubernetes.version.minor
     if isEKS { return "on EKS, the cluster's pod network enforces NetworkPolicy" }
     guard network.cni == .bridge || network.cni == .flannel else {

@@ -7,9 +7,9 @@ enum PortRules {
   static let all = [apiPort, nodePorts, ephemeral, clusterPorts]
 
   private static let used =
-    ([(port: 22, program: "sshd")]
-    + HostService.all().filter { $0.program != "kube-apiserver" }.flatMap { service in
-      service.ports.map { (port: $0, program: service.program) }
+    ([(port: 22, binary: "sshd")]
+    + HostService.all().filter { $0.binary != "kube-apiserver" }.flatMap { service in
+      service.ports.map { (port: $0, binary: service.binary) }
     }).sorted { $0.port < $1.port }
 
   private static let nodePortsPath = SpecPath("spec", "network", "nodePorts")
@@ -28,7 +28,7 @@ enum PortRules {
     guard context.isSound(path),
       let other = used.first(where: { $0.port == spec.controlPlane.port })
     else { return }
-    context.error(path, "port \(other.port) is used by \(other.program)")
+    context.error(path, "port \(other.port) is used by \(other.binary)")
   }
 
   private static let nodePorts = SpecRule(
@@ -39,9 +39,9 @@ enum PortRules {
     let range = spec.network.nodePorts
     let text = "\(range.lowerBound)-\(range.upperBound)"
     if let minor = context.minor(of: spec), !Catalog.standard.has(.serviceProxyName, at: minor) {
-      let api = (port: spec.controlPlane.port, program: "the API server")
+      let api = (port: spec.controlPlane.port, binary: "the API server")
       let taken = ((context.isSound(portPath(context)) ? [api] : []) + used)
-        .filter { range.contains($0.port) }.map { "\($0.port) (\($0.program))" }
+        .filter { range.contains($0.port) }.map { "\($0.port) (\($0.binary))" }
       guard !taken.isEmpty else { return }
       context.error(
         nodePortsPath,

@@ -14,38 +14,38 @@ enum SettingNameRules {
     let minor = context.minor(of: spec)
     func place(
       _ path: SpecPath,
-      _ program: ServerProgram,
+      _ component: KubernetesComponent,
       _ names: SettingNames,
       on host: HostSpec? = nil
-    ) -> Place {
-      Place(
+    ) -> Location {
+      Location(
         path: path,
-        program: program.rawValue,
+        component: component.rawValue,
         minor: minor,
         names: names,
-        own: OwnValues(spec, on: host)
+        own: OwnedSettingValues(spec, on: host)
       )
     }
     let plane = SpecPath("spec", "controlPlane")
     let scheduler = spec.controlPlane.scheduler
-    for (key, program, flags) in [
-      ("apiServer", ServerProgram.apiServer, spec.controlPlane.apiServerFlags),
+    for (key, component, flags) in [
+      ("apiServer", KubernetesComponent.apiServer, spec.controlPlane.apiServerFlags),
       ("controllerManager", .controllerManager, spec.controlPlane.controllerManagerFlags),
       ("scheduler", .scheduler, scheduler.flags),
     ] {
-      place(plane[key]["flags"], program, .flags(program)).check(flags, &context)
+      place(plane[key]["flags"], component, .flags(component)).check(flags, &context)
     }
     place(plane["scheduler"]["config"], .scheduler, .fields(.scheduler))
       .check(scheduler.config, &context)
     place(SpecPath("spec", "network", "proxy", "config"), .proxy, .fields(.kubeProxy))
       .check(spec.network.proxyConfig, &context)
     let etcd = spec.etcd.version ?? minor.map { Catalog.standard.release(.etcdVersion, at: $0) }
-    Place(
+    Location(
       path: SpecPath("spec", "etcd", "flags"),
-      program: "etcd",
+      component: "etcd",
       minor: etcd?.minor,
       names: .etcdFlags,
-      own: OwnValues(spec)
+      own: OwnedSettingValues(spec)
     ).check(spec.etcd.flags, &context)
     for (path, host) in context.hosts(of: spec, with: "kubelet") {
       place(path["flags"], .kubelet, .flags(.kubelet), on: host)
@@ -64,12 +64,12 @@ enum SettingNameRules {
     "The release has each feature gate, and has not locked it to the other value."
   ) { spec, context in
     let minor = context.minor(of: spec)
-    let place = Place(
+    let place = Location(
       path: SpecPath("spec", "kubernetes", "featureGates"),
-      program: "Kubernetes",
+      component: "Kubernetes",
       minor: minor,
       names: .featureGates,
-      own: OwnValues(spec)
+      own: OwnedSettingValues(spec)
     )
     for (gate, value) in spec.kubernetes.featureGates.sorted(by: { $0.key < $1.key }) {
       let path = place.path[gate]
@@ -83,13 +83,13 @@ enum SettingNameRules {
   }
 
   /// A key of the spec that holds settings of one component.
-  private struct Place {
+  private struct Location {
     let path: SpecPath
-    let program: String
+    let component: String
     /// The component's minor; nil if it is not known yet.
     let minor: Minor?
     let names: SettingNames
-    let own: OwnValues
+    let own: OwnedSettingValues
 
     func check(_ flags: FlagValues, _ context: inout DecodingContext) {
       for (flag, values) in flags.sorted(by: { $0.key < $1.key }) {
@@ -131,7 +131,7 @@ enum SettingNameRules {
         return false
       }
       guard let absence = names.absence(of: name, at: minor) else { return true }
-      let release = program + (minor.map { " \($0)" } ?? "")
+      let release = component + (minor.map { " \($0)" } ?? "")
       let lacks = "\(release) has no \(noun) \(Excerpt.quoted(name))"
       switch absence {
       case .removed(let minor): context.error(path, "\(lacks): it was removed in \(minor)")

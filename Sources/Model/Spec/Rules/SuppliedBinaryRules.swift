@@ -11,12 +11,12 @@ enum SuppliedBinaryRules {
     "copy the binaries to a directory as ARCH/NAME (amd64/cri-dockerd) and add "
     + "{folder: PATH} to spec.artifacts.sources"
 
-  private static func hasFolder(_ spec: ClusterSpec, _ context: DecodingContext) -> Bool {
+  private static func hasDirectory(_ spec: ClusterSpec, _ context: DecodingContext) -> Bool {
     // An invalid source may have been meant as the directory of binaries.
     guard context.isSound(SpecPath("spec", "artifacts", "sources")) else { return true }
     return spec.artifacts.sources.contains { source in
       switch source {
-      case .folder, .bundle: true
+      case .directory, .bundle: true
       case .published, .mirror, .build: false
       }
     }
@@ -28,7 +28,7 @@ enum SuppliedBinaryRules {
   ) { spec, context in
     let minor = spec.kubernetes.version.minor
     guard context.isSound(SpecPath("spec", "kubernetes", "version")),
-      !Catalog.standard.has(.dockershim, at: minor), !hasFolder(spec, context)
+      !Catalog.standard.has(.dockershim, at: minor), !hasDirectory(spec, context)
     else { return }
     for (path, host) in context.hosts(of: spec, with: "runtime")
     where host.runtime.engine == .docker {
@@ -45,7 +45,7 @@ enum SuppliedBinaryRules {
   ) { spec, context in
     let path = ControlPlaneRules.eks["hybrid"]
     guard spec.controlPlane.eks?.hybrid?.usesSystemsManager == false, context.isSound(path),
-      !hasFolder(spec, context)
+      !hasDirectory(spec, context)
     else { return }
     context.error(
       path,

@@ -34,7 +34,7 @@ package struct ChartSpec: Sendable, Equatable {
   package var definitions = Definitions.upgrade
   package var manager = Manager.kubewright
   /// How Helm logs in to the repository.
-  package var login: RegistryLogin?
+  package var login: RegistryCredentials?
   /// Whether the chart precedes even the presets' pod network.
   package var precedesPresets: Bool = false
   /// The fields that keep their live values; if nil, field manager names decide which fields belong

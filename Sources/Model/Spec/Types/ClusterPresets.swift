@@ -72,7 +72,7 @@ extension ClusterSpec {
   }
 
   /// The credentials for the charts that Kubewright fetches.
-  package var chartLogins: [RegistryLogin] {
+  package var chartLogins: [RegistryCredentials] {
     charts.filter { !$0.isHandedOver }.compactMap(\.login)
   }
 

@@ -29,7 +29,7 @@ package struct ClusterSpec: Sendable, Equatable {
   package var openGroups: [OpenGroup] = []
   package var maintenance: MaintenanceSpec = MaintenanceSpec()
   var postponed = PostponedChecks()
-  var places: KeyPlaces = KeyPlaces()
+  var places: KeyLocations = KeyLocations()
 
   package init(
     name: String,
@@ -71,7 +71,9 @@ package struct ClusterSpec: Sendable, Equatable {
   }
 
   /// The issuers whose tokens are valid; new tokens use the first.
-  package var tokenIssuers: [String] { ([tokenIssuer] + controlPlane.formerTokenIssuers).distinct }
+  package var tokenIssuers: [String] {
+    ([tokenIssuer] + controlPlane.previousTokenIssuers).distinct
+  }
 
   /// Whether the hosts are machines outside AWS that join an EKS cluster.
   package var isHybrid: Bool { controlPlane.eks?.hybrid != nil }
@@ -138,10 +140,10 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   /// The issuer of service accounts' tokens; nil: the name of the API's service.
   package var tokenIssuer: String?
   /// Other issuers whose tokens stay valid.
-  package var formerTokenIssuers: [String] = []
+  package var previousTokenIssuers: [String] = []
   package var apiServerFlags: FlagValues = [:]
   package var controllerManagerFlags: FlagValues = [:]
-  package var scheduler = ProgramSettings()
+  package var scheduler = ComponentSettings()
   /// The address that keepalived keeps on a host with a ready API server; nil: none.
   package var virtualIP: IPAddress?
   /// The providers with which users and automation log in.
@@ -169,8 +171,8 @@ package struct ControlPlaneSpec: Sendable, Equatable {
 
   /// The current and previous token issuers, as the file lists them.
   var tokenIssuers: [String] {
-    get { (tokenIssuer.map { [$0] } ?? []) + formerTokenIssuers }
-    set { (tokenIssuer, formerTokenIssuers) = (newValue.first, Array(newValue.dropFirst())) }
+    get { (tokenIssuer.map { [$0] } ?? []) + previousTokenIssuers }
+    set { (tokenIssuer, previousTokenIssuers) = (newValue.first, Array(newValue.dropFirst())) }
   }
 
   /// The port that API servers listen on.
@@ -306,7 +308,7 @@ package struct ArtifactsSpec: Sendable, Equatable {
     case mirror(String)
     /// A directory of binaries, `ARCH/NAME` or `NAME`, and of image archives in `ARCH/images` or
     /// `images`.
-    case folder(String)
+    case directory(String)
     /// A file that `kubewright artifacts bundle` wrote, with binaries and images.
     case bundle(String)
     /// Builds from the distribution's source package on the operator's machine.
@@ -372,7 +374,7 @@ extension ClusterSpec {
       controlPlane.eks?.hybrid?.certificates.map(resolved)
     spec.artifacts.sources = artifacts.sources.map { source in
       switch source {
-      case .folder(let path): .folder(resolved(path))
+      case .directory(let path): .directory(resolved(path))
       case .bundle(let path): .bundle(resolved(path))
       case .published, .mirror, .build: source
       }

@@ -9,7 +9,7 @@ import Values
 package struct HostService: Sendable {
   /// The role of the hosts that run the service.
   package let role: Role
-  package let program: String
+  package let binary: String
   /// The ports that other hosts, pods and clients connect to.
   package var open: [OpenPort] = []
   /// The ports on the loopback address.
@@ -18,11 +18,11 @@ package struct HostService: Sendable {
   package var metrics: Int?
 
   package var unit: String {
-    switch program {
+    switch binary {
     case "cri-dockerd": "cri-docker.service"
     // Other software on the host may use the package's own unit.
-    case "haproxy", "keepalived": "kubewright-\(program).service"
-    default: "\(program).service"
+    case "haproxy", "keepalived": "kubewright-\(binary).service"
+    default: "\(binary).service"
     }
   }
 
@@ -34,7 +34,7 @@ package struct HostService: Sendable {
     guard let metrics else { return self }
     var service = self
     service.local.removeAll { $0 == metrics }
-    let use = "the metrics of \(program), from hosts and pods"
+    let use = "the metrics of \(binary), from hosts and pods"
     service.open.append(OpenPort(ports: metrics...metrics, clients: .clusterAlone, use: use))
     return service
   }
@@ -49,12 +49,12 @@ package struct HostService: Sendable {
   /// `ClusterSpec.services(on:)` adds those that depend on the spec.
   package static func all(apiPort: Int = Endpoint.defaultPort) -> [Self] {
     [
-      Self(role: .controlPlane, program: "kube-apiserver", open: [.api(apiPort)]),
-      Self(role: .controlPlane, program: "kube-controller-manager", local: [10257], metrics: 10257),
-      Self(role: .controlPlane, program: "kube-scheduler", local: [10259], metrics: 10259),
-      Self(role: .etcd, program: "etcd", open: [.etcd], metrics: 2381),
-      Self(role: .worker, program: "kubelet", open: [.kubelet]),
-      Self(role: .worker, program: "kube-proxy", local: [10249, 10256], metrics: 10249),
+      Self(role: .controlPlane, binary: "kube-apiserver", open: [.api(apiPort)]),
+      Self(role: .controlPlane, binary: "kube-controller-manager", local: [10257], metrics: 10257),
+      Self(role: .controlPlane, binary: "kube-scheduler", local: [10259], metrics: 10259),
+      Self(role: .etcd, binary: "etcd", open: [.etcd], metrics: 2381),
+      Self(role: .worker, binary: "kubelet", open: [.kubelet]),
+      Self(role: .worker, binary: "kube-proxy", local: [10249, 10256], metrics: 10249),
     ]
   }
 }
@@ -104,7 +104,7 @@ package struct OpenPort: Sendable, Hashable {
   )
 
   /// The ports of VXLAN, which the kernel keeps open after a pod network has stopped.
-  package static let formerTunnels: [Self] = [8472, 4789].map { (port: Int) -> Self in
+  package static let previousTunnels: [Self] = [8472, 4789].map { (port: Int) -> Self in
     Self(ports: port...port, isUDP: true, clients: .tunnelEnds, use: "a former VXLAN tunnel")
   }
 
@@ -135,16 +135,16 @@ extension ClusterSpec {
     let engine = host.runtime.engine
     var services = HostService.all(apiPort: controlPlane.port)
     // EKS runs kube-proxy as a DaemonSet.
-    if isEKS || network.proxyMode == .none { services.removeAll { $0.program == "kube-proxy" } }
-    services.append(HostService(role: .worker, program: engine.rawValue))
+    if isEKS || network.proxyMode == .none { services.removeAll { $0.binary == "kube-proxy" } }
+    services.append(HostService(role: .worker, binary: engine.rawValue))
     if engine == .docker, !Catalog.standard.has(.dockershim, at: kubernetes.version.minor) {
-      services.append(HostService(role: .worker, program: "cri-dockerd"))
+      services.append(HostService(role: .worker, binary: "cri-dockerd"))
     }
     if balancesLocally, !host.roles.contains(.controlPlane) {
-      services.append(HostService(role: .worker, program: "haproxy", local: [controlPlane.port]))
+      services.append(HostService(role: .worker, binary: "haproxy", local: [controlPlane.port]))
     }
     if controlPlane.virtualIP != nil {
-      services.append(HostService(role: .controlPlane, program: "keepalived"))
+      services.append(HostService(role: .controlPlane, binary: "keepalived"))
     }
     if let daemon = network.podNetwork?.daemon { services.append(daemon) }
     if let daemon = network.policy.daemon { services.append(daemon) }

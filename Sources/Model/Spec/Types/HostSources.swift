@@ -3,7 +3,7 @@
 import Values
 
 /// The file and line of each key, for a spec that extends others.
-struct KeyPlaces: Sendable, Equatable {
+struct KeyLocations: Sendable, Equatable {
   fileprivate var positions: [SpecPath: SourcePosition] = [:]
 
   init(_ context: DecodingContext? = nil) { positions = context?.places ?? [:] }

@@ -19,7 +19,7 @@ package struct HostSpec: Sendable, Equatable {
   package var system = SystemSpec()
   package var sources = HostSources()
   package var annotations: [String: String] = [:]
-  package var kubelet = ProgramSettings()
+  package var kubelet = ComponentSettings()
   /// The host's membership in an open group; nil for a host that the spec lists.
   package var membership: Membership?
 

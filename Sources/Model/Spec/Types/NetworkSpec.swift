@@ -118,7 +118,7 @@ package enum PolicyEngine: String, Sendable, CaseIterable, Codable {
 
   /// Its service, which authenticates to the API with a certificate named after its binary.
   package var daemon: HostService? {
-    self == .none ? nil : HostService(role: .worker, program: rawValue)
+    self == .none ? nil : HostService(role: .worker, binary: rawValue)
   }
 }
 

@@ -36,7 +36,7 @@ package struct PodNetwork: Sendable {
   package var ports: [OpenPort] { (daemon?.open ?? []) + [tunnel].compactMap(\.self) }
 
   /// The binaries that it needs besides the reference plugins.
-  package var binaries: [String] { [daemon?.program].compactMap(\.self) + plugins }
+  package var binaries: [String] { [daemon?.binary].compactMap(\.self) + plugins }
 }
 
 extension NetworkSpec {
@@ -56,7 +56,7 @@ extension NetworkSpec {
     case .flannel:
       PodNetwork(
         summary: "flannel on each node; with VXLAN it works in clouds and across subnets.",
-        daemon: HostService(role: .worker, program: "flanneld", open: flannelPorts),
+        daemon: HostService(role: .worker, binary: "flanneld", open: flannelPorts),
         plugins: ["flannel"],
         interfaces: flannelInterfaces,
         chainPrefixes: ["FLANNEL-"]

@@ -10,14 +10,14 @@ package struct RegistrySpec: Sendable, Equatable {
   /// trusts the CA.
   package var caFile: String?
   /// The registry credentials; nil for anonymous access.
-  package var login: RegistryLogin?
+  package var login: RegistryCredentials?
   package var `protocol`: RegistryProtocol
 
   package init(
     name: String,
     mirrors: [RegistryMirror] = [],
     caFile: String? = nil,
-    login: RegistryLogin? = nil,
+    login: RegistryCredentials? = nil,
     protocol: RegistryProtocol = .https
   ) {
     self.name = name
@@ -48,7 +48,7 @@ package struct RegistryMirror: Sendable, Hashable, CustomStringConvertible {
   package var description: String { path.isEmpty ? registry : "\(registry)/\(path)" }
 }
 
-package struct RegistryLogin: Sendable, Equatable {
+package struct RegistryCredentials: Sendable, Equatable {
   package var username: String
   /// A file with the password or token, absolute or relative to the spec.
   package var passwordFile: String

@@ -6,7 +6,7 @@ package import Values
 package typealias FlagValues = [String: [String]]
 
 /// The settings of a component that has flags and a configuration file.
-package struct ProgramSettings: Sendable, Equatable {
+package struct ComponentSettings: Sendable, Equatable {
   package var flags: FlagValues
   /// A patch for the file that Kubewright writes: maps merge, lists replace, null removes.
   package var config: JSONValue
@@ -53,7 +53,7 @@ package enum CloudProvider: String, Sendable, CaseIterable {
 package struct HTTPProxySpec: Sendable, Equatable {
   /// Without a user or a password.
   package var url: String
-  package var login: RegistryLogin?
+  package var login: RegistryCredentials?
   /// Names, domains and networks to reach directly, in addition to the cluster's own.
   package var noProxy: [String] = []
 

@@ -12,7 +12,7 @@ package struct ShutdownPeriods: Sendable {
   /// total.
   package let critical: Double
 
-  package init(of kubelet: ProgramSettings) {
+  package init(of kubelet: ComponentSettings) {
     // Null leaves the field to the kubelet, whose default is 0.
     func seconds(_ field: String) -> Double? {
       kubelet.config[field].map { $0.string.flatMap(GoSyntax.seconds) ?? 0 }

@@ -7,7 +7,7 @@ package struct UpgradeSpec: Sendable, Equatable {
   package var drainTimeout: Int
   /// How many workers may restart at once; nil: a tenth of them, and at least one.
   package var maxUnavailable: Int?
-  package var between = BetweenSpec()
+  package var between = RolloutChecksSpec()
 
   package init(
     pods: PodsDuringUpgrade = .move,

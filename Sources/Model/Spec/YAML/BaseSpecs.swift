@@ -86,7 +86,7 @@ struct BaseSpecs {
       } else if visited.count >= Self.maximumFiles {
         refuse("a spec can extend at most \(Self.maximumFiles) files")
       } else if visited.insert(file.identity).inserted {
-        do throws(YAMLFault) {
+        do throws(YAMLError) {
           guard let root = try YAMLDocument.parse(file.text, file: name) else {
             refuse("\(name) is empty: write its keys, or remove this entry")
             continue

@@ -97,7 +97,7 @@ struct HostLayers {
 
   /// Returns a host with its inherited settings, and the name of its group.
   private func host(_ own: Layer, _ context: inout DecodingContext) -> (YAMLNode, group: String?) {
-    let own = Layer(path: own.path, node: ShortLogin.expanded(in: own.node))
+    let own = Layer(path: own.path, node: SSHShorthand.expanded(in: own.node))
     guard case .mapping = own.node.content else { return (own.node, nil) }
     var inherited = defaults
     let group = own.node["group"].flatMap { $0.isNull ? nil : $0.text }

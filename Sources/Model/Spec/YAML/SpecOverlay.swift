@@ -68,7 +68,7 @@ enum SpecOverlay {
         continue
       }
       let pair: [YAMLNode] = [item, base[place]].map {
-        path == hosts ? ShortLogin.expanded(in: $0) : $0
+        path == hosts ? SSHShorthand.expanded(in: $0) : $0
       }
       result[place] = merged(pair[0], into: pair[1], at: path)
     }

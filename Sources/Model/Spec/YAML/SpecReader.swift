@@ -47,7 +47,7 @@ package enum SpecReader {
   ) -> SpecResult {
     let start = SourcePosition(file: file, line: 1, column: 1)
     let root: YAMLNode
-    do throws(YAMLFault) {
+    do throws(YAMLError) {
       guard let found = try YAMLDocument.parse(text, file: file) else {
         return SpecResult(
           diagnostics: [
@@ -67,7 +67,7 @@ package enum SpecReader {
     context.hasBases = true
     var result: SpecResult = read(merged, hosts: hosts, &context)
     result.resolvedText = result.resolvedText ?? storedText(of: merged)
-    result.spec?.places = KeyPlaces(context)
+    result.spec?.places = KeyLocations(context)
     return result
   }
 

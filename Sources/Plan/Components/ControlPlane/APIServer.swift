@@ -16,7 +16,7 @@ package enum APIServer: Component {
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard context.isControlPlane else { return [] }
-    let program = try context.binary(name, reason: "The API server.")
+    let binary = try context.binary(name, reason: "The API server.")
     let credentials = try CertificateFiles.apiServer(context)
     let files =
       try CertificateFiles.trustedByAPIServer(context)
@@ -29,13 +29,13 @@ package enum APIServer: Component {
         CertificateFiles.clusterCA(context),
       ]
     return base.staged(.prepare)
-      + ([program] + credentials.files + files + [.file(unit)]
-      + AdoptedRemains.pod(of: name, context) + [
+      + ([binary] + credentials.files + files + [.file(unit)]
+      + AdoptionLeftovers.pod(of: name, context) + [
         .unit(
           Unit(
             name: "\(name).service",
             dependsOn: (credentials.read + files
-              + [CertificateFiles.clusterCA(context), program, .file(unit)]).dependencies,
+              + [CertificateFiles.clusterCA(context), binary, .file(unit)]).dependencies,
             follows: credentials.followed.dependencies,
             startTimeout: 120,
             reason: "The API server runs, now and after a reboot."
@@ -66,7 +66,7 @@ package enum APIServer: Component {
     var file = try render(EtcdServers.urls(context))
     if context.hasOutage {
       let listingAll = try render(EtcdServers.all(context))
-      file.former += [listingAll.content] + listingAll.former
+      file.previous += [listingAll.content] + listingAll.previous
     }
     return file
   }

@@ -31,7 +31,7 @@ package enum ClusterObjects {
     var objects: [ClusterObject] = [kubeletAccess(minor)] + RuntimeClasses.all(cluster)
     if Admission.usesPodSecurityPolicy(cluster) { objects += PodSecurityPolicies.objects(minor) }
     objects += InstalledPodNetwork.objects(cluster) + ReservedNodePorts.objects(cluster)
-    return objects + KubeRouter.objects(cluster) + WorkerRights.bindings(cluster, keeping: keeping)
+    return objects + KubeRouter.objects(cluster) + WorkerRBAC.bindings(cluster, keeping: keeping)
   }
 
   /// Gives the API server access to kubelets.

@@ -20,7 +20,7 @@ package enum ControllerManager: Component {
 
   private static func server(_ context: HostContext) throws -> LeaderElected {
     try LeaderElected(
-      program: .controllerManager,
+      component: .controllerManager,
       noun: "controller manager",
       purpose: "Runs the controllers of Kubernetes.",
       kubeconfig: Layout.controllerManagerKubeconfig,

@@ -15,7 +15,7 @@ package enum Etcd: Component {
     guard context.isEtcd else { return [] }
     let authority = authority(context)
     let keys = try keys(context)
-    let program = try context.binary("etcd", reason: "Stores the state of the cluster.")
+    let binary = try context.binary("etcd", reason: "Stores the state of the cluster.")
     let unit = try unit(context).serverFile(
       context,
       reason: "Starts the etcd member; its flags list all members and require certificates."
@@ -33,13 +33,13 @@ package enum Etcd: Component {
     // All members get new certificates before the first of them restarts: after the old ones have
     // expired, members find each other only with new certificates.
     return (base + [authority] + keys + EtcdGuard.resources(context)).staged(.prepare)
-      + (AdoptedRemains.etcdData(context) + [
-        program, .file(unit),
-      ] + AdoptedRemains.pod(of: "etcd", context) + [
+      + (AdoptionLeftovers.etcdData(context) + [
+        binary, .file(unit),
+      ] + AdoptionLeftovers.pod(of: "etcd", context) + [
         .unit(
           Unit(
             name: "etcd.service",
-            dependsOn: [authority, program, .file(unit)].dependencies,
+            dependsOn: [authority, binary, .file(unit)].dependencies,
             // etcd rereads the certificates at each handshake. Source: TLSInfo.baseConfig of etcd's
             // package transport.
             follows: keys.dependencies,
@@ -48,7 +48,8 @@ package enum Etcd: Component {
           )
         )
       ]).staged(.etcd)
-      + (hasFounded(context) ? [StagedResource(foundedStage(context), .file(founded))] : [])
+      + (hasBootstrapped(context)
+        ? [StagedResource(bootstrappedStage(context), .file(bootstrapped))] : [])
   }
 
   package static func renewable(_ context: HostContext) throws -> [StagedResource] {
@@ -62,15 +63,15 @@ package enum Etcd: Component {
   ///
   /// An initial member that rejoins keeps the file. Otherwise the file would be removed in an
   /// earlier stage than the unit that needs it, and the host may reboot in between.
-  private static func hasFounded(_ context: HostContext) -> Bool {
-    isGuarded(context) || context.facts.paths.contains(founded.path)
+  private static func hasBootstrapped(_ context: HostContext) -> Bool {
+    isGuarded(context) || context.facts.paths.contains(bootstrapped.path)
   }
 
   /// Returns the stage that writes the marker file for the member's data.
   ///
   /// Adopted and restored members have data from the beginning. If an interrupted run had left them
   /// without the file, the next one would restart them without the check.
-  private static func foundedStage(_ context: HostContext) -> Stage {
+  private static func bootstrappedStage(_ context: HostContext) -> Stage {
     let hasData = context.facts.etcdData != nil || context.etcdInitialCluster?.isRestored == true
     return hasData ? .etcd : .controlPlane
   }
@@ -84,12 +85,13 @@ package enum Etcd: Component {
   private static func isGuarded(_ context: HostContext) -> Bool {
     let (paths, initial) = (context.facts.paths, context.etcdInitialCluster)
     guard (initial?.state ?? .new) == .new else { return false }
-    return initial?.isGuarded == true || initial?.isRestored == true || paths.contains(founded.path)
+    return initial?.isGuarded == true || initial?.isRestored == true
+      || paths.contains(bootstrapped.path)
       || !paths.contains("\(Layout.etcdData)/member")
   }
 
   /// The marker file that records that the member has data, written once the cluster runs.
-  private static let founded = File(
+  private static let bootstrapped = File(
     path: "/etc/etcd/founded",
     text: "etcd has data on this host. Without the data it does not start.\n",
     mode: 0o600,
@@ -149,7 +151,7 @@ package enum Etcd: Component {
       ("Type", "notify"), ("User", "etcd"), ("Group", "etcd"),
     ]
     if isGuarded(context) {
-      let check = "[ -d \(Layout.etcdData)/member ] || [ ! -e \(founded.path) ]"
+      let check = "[ -d \(Layout.etcdData)/member ] || [ ! -e \(bootstrapped.path) ]"
       service.append(("ExecStartPre", "/bin/sh -c '\(check)'"))
     }
     if OldSystemd.lacksDropIns(context) { service += EtcdGuard.commands }
@@ -189,7 +191,8 @@ package enum Etcd: Component {
     _ version: KubernetesVersion
   ) throws -> Arguments {
     let address = context.host.nodeIP.host
-    let initialCluster = context.etcdInitialCluster ?? .founding(context.cluster.hosts(with: .etcd))
+    let initialCluster =
+      context.etcdInitialCluster ?? .bootstrapping(context.cluster.hosts(with: .etcd))
     let peerURL = peerURL(of: context.host)
     let flags: [Flag] = [
       .set("name", context.host.name),

@@ -45,11 +45,11 @@ package struct EtcdDisk: Sendable, Equatable {
     self.expected = expected
   }
 
-  /// Returns the script that reads the identity; a nil `folder` means the default directory.
-  package static func script(folder: String? = nil) -> String {
+  /// Returns the script that reads the identity; a nil `directory` means the default directory.
+  package static func script(directory: String? = nil) -> String {
     """
     \(EtcdGuard.reading)
-    folder=\(Shell.quote(folder ?? Layout.etcdData))
+    folder=\(Shell.quote(directory ?? Layout.etcdData))
     found=$(data_identity "$folder")
     echo "data $found"
     [ ! -s "$folder/member/replaced-by" ] || echo "replaces ${found% *}"

@@ -32,13 +32,13 @@ package struct EtcdInitialCluster: Sendable, Equatable, Codable {
   }
 
   /// The initial cluster if `members` start together.
-  package static func founding(_ members: [HostSpec], token: String? = nil) -> Self {
+  package static func bootstrapping(_ members: [HostSpec], token: String? = nil) -> Self {
     Self(members: members.map { "\($0.name)=\(Etcd.peerURL(of: $0))" }, state: .new, token: token)
   }
 
   /// The initial cluster of the member on `host` after a restore.
   package static func restored(on host: HostSpec) -> Self {
-    var cluster = founding([host])
+    var cluster = bootstrapping([host])
     cluster.isRestored = true
     return cluster
   }

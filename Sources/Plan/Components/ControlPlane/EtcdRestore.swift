@@ -11,7 +11,9 @@ package import Values
 package struct EtcdRestore: Sendable, Equatable {
   /// The task of a script; the shell function `restore_NAME` explains each.
   package enum Work: String, Sendable {
-    case report, begin, prove, room, discard, keep, stop, close, refresh, `switch`, undo, resume
+    case report, begin
+    case validate = "prove"
+    case room, discard, keep, stop, close, refresh, `switch`, undo, resume
   }
 
   /// The file that names the directory with the previous data until the restore ends.
@@ -22,18 +24,18 @@ package struct EtcdRestore: Sendable, Equatable {
 
   /// The places that `begin` offers for an upload.
   package static func uploads(for id: String) -> [String] {
-    workFolders.map { "\($0)/\(id)/source.db" }
+    workDirectories.map { "\($0)/\(id)/source.db" }
   }
 
-  /// The exit code of `prove` if the data is not there: EX_NOINPUT in sysexits(3).
+  /// The exit code of `validate` if the data is not there: EX_NOINPUT in sysexits(3).
   package static let missingExitCode: Int32 = 66
 
   /// A script that cleans up each host after a restore, so that the next restore starts afresh.
   package static let end: String =
-    "rm -rf \(Shell.command([aside] + workFolders)) \(HostScript.stateFolder)/tmp/undo-*\n"
+    "rm -rf \(Shell.command([aside] + workDirectories)) \(HostScript.stateDirectory)/tmp/undo-*\n"
 
-  private static let workFolders: [String] = [
-    beside, "\(HostScript.stateFolder)/tmp/restore",
+  private static let workDirectories: [String] = [
+    beside, "\(HostScript.stateDirectory)/tmp/restore",
   ]
 
   private var settings: [String: String]

@@ -8,7 +8,7 @@ import Values
 
 /// The automatic snapshots of each etcd member, and the tools that restore them.
 package enum EtcdSnapshots: Component {
-  package static let folder = HostSnapshot.folder
+  package static let directory = HostSnapshot.directory
   /// Makes a snapshot.
   package static let script = "/usr/local/libexec/kubewright-etcd-snapshot"
   /// Runs `script` at intervals.
@@ -21,13 +21,13 @@ package enum EtcdSnapshots: Component {
     // role.
     let hasBegun: Bool = context.installed.contains(ProtectedData.snapshots.resource.id)
     guard context.isEtcd, hasBegun || context.binaries["etcdctl"] != nil else { return [] }
-    let programs = try tools(of: context.cluster).filter { context.binaries[$0] != nil }.map {
+    let binaries = try tools(of: context.cluster).filter { context.binaries[$0] != nil }.map {
       try context.binary($0, reason: "Saves and restores snapshots of etcd.")
     }
     var spec = context.cluster.etcd.snapshots
     if context.isEOS { spec.keep = min(spec.keep, SwitchLimits.snapshots) }
     return
-      (programs + SnapshotCopy.resources(spec) + [
+      (binaries + SnapshotCopy.resources(spec) + [
         ProtectedData.snapshots.resource,
         .file(
           File(
@@ -64,8 +64,8 @@ package enum EtcdSnapshots: Component {
     [script, String(max(1, spec.keep))] + (spec.copy == nil ? [] : [copyScript])
   }
 
-  private static func schedule(_ spec: SnapshotSpec) -> TimedService {
-    TimedService(
+  private static func schedule(_ spec: SnapshotSpec) -> TimerUnit {
+    TimerUnit(
       service: UnitFile(
         name: service,
         description: "A snapshot of etcd",

@@ -10,7 +10,7 @@ import Values
 ///
 /// Each uses the API server on its own host, and is active on only one host at a time.
 struct LeaderElected: Sendable {
-  let program: ServerProgram
+  let component: KubernetesComponent
   /// The component's name in messages: `controller manager`.
   let noun: String
   let purpose: String
@@ -19,7 +19,7 @@ struct LeaderElected: Sendable {
   /// Its port with TLS and authentication.
   let port: String
   /// Whether every version has the flags for this port.
-  let serving: Flag.Need
+  let serving: Flag.Requirement
   /// Flags that the other component does not have.
   var own: [Flag] = []
   /// Files that the other component does not read.
@@ -30,7 +30,7 @@ struct LeaderElected: Sendable {
   var awaiting: String?
 
   func resources(_ context: HostContext) throws -> [StagedResource] {
-    let name = program.rawValue
+    let name = component.rawValue
     let binary = try context.binary(name, reason: purpose)
     let credentials = try credentials(context)
     let file = Resource.file(
@@ -47,28 +47,28 @@ struct LeaderElected: Sendable {
     )
     unit.awaiting = awaiting
     return
-      ([binary] + credentials.files + files + [file] + AdoptedRemains.pod(of: name, context) + [
+      ([binary] + credentials.files + files + [file] + AdoptionLeftovers.pod(of: name, context) + [
         .unit(unit)
       ])
       .staged(.controlPlane)
   }
 
   func renewable(_ context: HostContext) throws -> [StagedResource] {
-    try credentials(context).renewable(for: program.rawValue, in: .controlPlane)
+    try credentials(context).renewable(for: component.rawValue, in: .controlPlane)
   }
 
   private func credentials(_ context: HostContext) throws -> Credentials {
     try context.access(
       at: kubeconfig,
       server: context.localAPIServer,
-      user: "system:\(program.rawValue)",
+      user: "system:\(component.rawValue)",
       leaf: leaf,
       reason: "Credentials of the \(noun) for this host's API server."
     )
   }
 
   private func unit(_ context: HostContext) throws -> UnitFile {
-    let name = program.rawValue
+    let name = component.rawValue
     let suites = TLSPolicy.cipherSuites.joined(separator: ",")
     func serves(_ flag: String, _ value: String) -> Flag {
       Flag(name: flag, value: value, need: serving)
@@ -87,26 +87,26 @@ struct LeaderElected: Sendable {
       serves("tls-min-version", TLSPolicy.minimumVersion),
       serves("tls-cipher-suites", suites),
     ]
-    let user = UserSettings(context).flags(of: program)
+    let user = UserSettings(context).flags(of: component)
     let hasSettings = !user.isEmpty || own.contains { $0.name == "config" }
-    let arguments = try Arguments(program, at: context.minor, before + own + after, user: user)
+    let arguments = try Arguments(component, at: context.minor, before + own + after, user: user)
     return UnitFile(
       name: "\(name).service",
       description: "Kubernetes \(noun)",
       after: ["network.target", "kube-apiserver.service"],
       command: ["\(Layout.binaries)/\(name)"] + arguments.words,
       service: UnitFile.alwaysRestarted + [("LimitNOFILE", "65536")] + UnitFile.confined
-        + [("CapabilityBoundingSet", "")] + (hasSettings ? [Self.trial] : [])
+        + [("CapabilityBoundingSet", "")] + (hasSettings ? [Self.startupDelay] : [])
     )
   }
 
   /// Makes the start fail if the component rejects a setting, so that `up` stops at the first host.
   ///
   /// The component does not tell systemd when it is ready, and the API works without it.
-  private static let trial = (key: "ExecStartPost", value: "/bin/sleep 5")
+  private static let startupDelay = (key: "ExecStartPost", value: "/bin/sleep 5")
 
   /// Whether the port authenticates clients; otherwise it is disabled.
   private func asksWhoCalls(_ context: HostContext) -> Bool {
-    Catalog.standard.has(flag: "authentication-kubeconfig", of: program, at: context.minor)
+    Catalog.standard.has(flag: "authentication-kubeconfig", of: component, at: context.minor)
   }
 }

@@ -21,7 +21,7 @@ package enum Scheduler: Component {
   private static func server(_ context: HostContext) -> LeaderElected {
     let files = configuration(context)
     return LeaderElected(
-      program: .scheduler,
+      component: .scheduler,
       noun: "scheduler",
       purpose: "Assigns pods to nodes.",
       kubeconfig: Layout.schedulerKubeconfig,

@@ -19,7 +19,7 @@ package enum SnapshotCopy {
   /// Returns a script that copies a new snapshot and prints its `Content`.
   ///
   /// It does nothing if the host's command has worked before.
-  package static func trial(seconds: Int64) -> String {
+  package static func probe(seconds: Int64) -> String {
     "if [ -x \(command) ]; then \(EtcdSnapshots.copyScript) --try \(seconds)\n"
       + "else echo \(Content.nothing.rawValue); fi\n"
   }

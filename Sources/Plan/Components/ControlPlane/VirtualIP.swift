@@ -92,7 +92,7 @@ package enum VirtualIP: Component {
     let curl = Package(
       name: "curl",
       manager: manager,
-      program: "curl",
+      binary: "curl",
       reason: "Asks the API server whether it is ready."
     )
     let script = File(
@@ -194,7 +194,7 @@ package enum VirtualIP: Component {
 
   /// The command does not need sh, but changing its text would restart keepalived on all hosts.
   private static func unitFile(_ address: IPAddress, _ interface: String) -> UnitFile {
-    let folder = "kubewright-keepalived"
+    let directory = "kubewright-keepalived"
     return UnitFile(
       name: unit,
       description: "Virtual IP of the Kubernetes API",
@@ -203,10 +203,10 @@ package enum VirtualIP: Component {
       command: [
         "/bin/sh", "-c",
         "exec /usr/sbin/keepalived --dont-fork --vrrp -f \(Probe.keepalivedConfiguration) "
-          + "-p /run/\(folder)/pid -r /run/\(folder)/vrrp.pid",
+          + "-p /run/\(directory)/pid -r /run/\(directory)/vrrp.pid",
       ],
       service: [
-        ("RuntimeDirectory", folder), ("ExecReload", "/bin/kill -HUP $MAINPID"),
+        ("RuntimeDirectory", directory), ("ExecReload", "/bin/kill -HUP $MAINPID"),
         // A keepalived that was killed leaves the address behind.
         (
           "ExecStopPost",

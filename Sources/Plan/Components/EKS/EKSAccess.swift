@@ -10,8 +10,8 @@ import Values
 enum EKSAccess {
   static let cloudConfiguration = "/etc/kubernetes/cloud.conf"
   static let imageCredentials = "/etc/kubernetes/image-credentials.yaml"
-  static let imageCredentialPrograms = "/usr/local/libexec/kubewright-credentials"
-  static let imageCredentialProgram = "ecr-credential-provider"
+  static let imageCredentialBinaries = "/usr/local/libexec/kubewright-credentials"
+  static let imageCredentialBinary = "ecr-credential-provider"
 
   /// Whether the kubelet needs a credential provider to pull images from ECR.
   static func needsImageCredentials(_ context: HostContext) -> Bool {
@@ -23,14 +23,14 @@ enum EKSAccess {
   static func binaries(_ context: HostContext) throws -> [Resource] {
     guard let eks = context.eks else { return [] }
     let role = eks.hybrid == nil ? "the instance's role" : "the host's role"
-    var programs: [Resource] = []
+    var installed: [Resource] = []
     if let name = eks.authenticator.delivered {
-      programs.append(
+      installed.append(
         try context.binary(name, reason: "Gets the kubelet's tokens for \(role).")
       )
     }
     if eks.hybrid?.usesSystemsManager == false {
-      programs.append(
+      installed.append(
         try context.binary(
           HybridNode.signingHelper,
           reason: "Gets AWS credentials for this host's certificate."
@@ -38,15 +38,15 @@ enum EKSAccess {
       )
     }
     if needsImageCredentials(context) {
-      programs.append(
+      installed.append(
         try context.binary(
-          imageCredentialProgram,
-          in: imageCredentialPrograms,
+          imageCredentialBinary,
+          in: imageCredentialBinaries,
           reason: "Gets the kubelet's ECR passwords for \(role)."
         )
       )
     }
-    return programs
+    return installed
   }
 
   /// Returns the files that the kubelet reads.
@@ -112,7 +112,7 @@ enum EKSAccess {
         "*.dkr-ecr.*.on.amazonwebservices.com.cn", "public.ecr.aws",
       ]
     var provider: [JSONValue.Entry] = [
-      ("name", .string(imageCredentialProgram)), ("matchImages", .strings(images)),
+      ("name", .string(imageCredentialBinary)), ("matchImages", .strings(images)),
       ("defaultCacheDuration", "12h0m0s"),
       (
         "apiVersion",

@@ -9,7 +9,7 @@ package import Values
 /// They carry a spec for one host and a script that runs `kubewright up` for it at every boot.
 package struct UserData: Sendable {
   /// How an instance gets Kubewright.
-  package enum Program: Sendable, Equatable {
+  package enum BinarySource: Sendable, Equatable {
     /// The image has the binary at this path.
     case image(path: String)
     case download(url: String, digest: Digest)
@@ -29,7 +29,7 @@ package struct UserData: Sendable {
     for host: HostSpec,
     of cluster: ClusterSpec,
     _ membership: EKSMembership,
-    program: Program,
+    binary: BinarySource,
     registryFiles: RegistryFiles
   ) throws {
     var registries = cluster.registries
@@ -47,14 +47,14 @@ package struct UserData: Sendable {
         )
       }
       guard let authority = registryFiles.authorities[name] else { continue }
-      let path = "\(Self.folder)/registry-\(index + 1).crt"
+      let path = "\(Self.directory)/registry-\(index + 1).crt"
       registries[index].caFile = path
       files.append(File(path: path, text: authority))
     }
     let sources = cluster.artifacts.sources.filter { source in
       switch source {
       case .published, .mirror: true
-      case .folder, .bundle, .build: false
+      case .directory, .bundle, .build: false
       }
     }
     guard !sources.isEmpty else {
@@ -91,20 +91,20 @@ package struct UserData: Sendable {
       hosts: [host.here]
     )
     let source =
-      switch program {
+      switch binary {
       case .image(let path): path
       case .download(let url, let digest): "\(url) \(digest)"
       }
     self.files =
       [
-        File(path: "\(Self.folder)/cluster.yaml", text: spec.text),
-        File(path: "\(Self.folder)/program", text: source + "\n"),
+        File(path: "\(Self.directory)/cluster.yaml", text: spec.text),
+        File(path: "\(Self.directory)/program", text: source + "\n"),
       ] + files + [
         File(path: HostScript.bootScript, mode: "0700", text: Self.bootScript)
       ]
   }
 
-  private static let folder = HostScript.bootFolder
+  private static let directory = HostScript.bootDirectory
 
   /// The script that cloud-init runs at every boot.
   static let bootScript = String(decoding: PackageResources.boot_sh, as: UTF8.self)

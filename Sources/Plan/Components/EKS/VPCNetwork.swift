@@ -24,7 +24,7 @@ enum VPCNetwork: Component {
     let files =
       installed.flatMap { turningOff($0, address: instance.address) } + [
         macAddresses,
-        program(
+        binary(
           script,
           PackageResources.vpc_network_sh,
           reason: "Makes the running system release the interfaces and addresses of pods."
@@ -54,7 +54,7 @@ enum VPCNetwork: Component {
         reason: "ec2-net-utils would configure the interfaces of the VPC CNI."
       ) + [
         .absence(
-          Absence(
+          AbsentFile(
             path: "/etc/dhcp/dhclient.d/ec2dhcp.sh",
             reason: "It would give the addresses of pods to the host with each DHCP lease."
           )
@@ -67,7 +67,7 @@ enum VPCNetwork: Component {
       )
     case .networkManager:
       [
-        program(
+        binary(
           dhcpScript,
           PackageResources.vpc_dhcp_sh,
           reason: "NetworkManager would run DHCP on the interfaces of the VPC CNI."
@@ -149,7 +149,7 @@ enum VPCNetwork: Component {
     .file(File(path: path, text: "# Written by kubewright.\n\(text)\n", reason: reason))
   }
 
-  private static func program(_ path: String, _ source: [UInt8], reason: String) -> Resource {
+  private static func binary(_ path: String, _ source: [UInt8], reason: String) -> Resource {
     let text = "#!/bin/sh\n# Written by kubewright.\n\(Shell.library(source))\n"
     return .file(File(path: path, text: text, mode: 0o755, reason: reason))
   }

@@ -17,7 +17,12 @@ package enum ControlPlaneACL {
     facts: [String: HostFacts]
   ) -> [String] {
     let network: NetworkSpec = cluster.network
-    let sources = ClusterSources(hosts: cluster.hosts, facts: facts, others: [], network: network)
+    let sources = ClusterSourceAddresses(
+      hosts: cluster.hosts,
+      facts: facts,
+      others: [],
+      network: network
+    )
     return cluster.openPorts(of: host).flatMap { (port: OpenPort) -> [String] in
       let clients: [CIDR]? =
         switch port.clients {

@@ -21,9 +21,9 @@ struct FlashPlacement {
   static let unit = "kubewright-restore.service"
 
   /// Directories that are symlinked as a whole.
-  private static let linkedFolders = [
+  private static let linkedDirectories = [
     Layout.kubernetes, "/etc/etcd", Layout.etcdData, Layout.auditLogs, Layout.proxy,
-    EtcdSnapshots.folder,
+    EtcdSnapshots.directory,
   ]
   private static let records = "/var/lib/kubewright"
 
@@ -78,16 +78,16 @@ struct FlashPlacement {
 
   // MARK: Moving to flash
 
-  private static func isInLinkedFolder(_ path: String) -> Bool {
-    (linkedFolders + [records]).contains { path.hasPrefix($0 + "/") }
+  private static func isInLinkedDirectory(_ path: String) -> Bool {
+    (linkedDirectories + [records]).contains { path.hasPrefix($0 + "/") }
   }
 
   /// Whether the resource moves to flash, with a link at its usual path.
   private static func moves(_ resource: Resource) -> Bool {
     switch resource {
-    case .file(let file): !isInLinkedFolder(file.path)
-    case .binary(let binary): !isInLinkedFolder(binary.path)
-    case .directory(let directory): linkedFolders.contains(directory.path)
+    case .file(let file): !isInLinkedDirectory(file.path)
+    case .binary(let binary): !isInLinkedDirectory(binary.path)
+    case .directory(let directory): linkedDirectories.contains(directory.path)
     default: false
     }
   }
@@ -153,11 +153,11 @@ struct FlashPlacement {
   ]
 
   private func boot(_ placed: [Resource]) -> [StagedResource] {
-    let program = "\(Self.home)/boot/restore"
+    let script = "\(Self.home)/boot/restore"
     let file = UnitFile(
       name: Self.unit,
       description: "Brings back what kubewright put on this host",
-      command: [program],
+      command: [script],
       service: [("Type", "oneshot"), ("TimeoutStartSec", "0")]
     ).file(reason: "Restores everything else at boot; its log is in the journal.")
     let unitFile = Resource.file(file)
@@ -174,7 +174,7 @@ struct FlashPlacement {
         "EOS runs this file at boot; these lines start the unit that restores everything else."
     )
     let restore = File(
-      path: program,
+      path: script,
       text: HostScript.restore(
         cluster: context.cluster.name,
         host: context.host.name,

@@ -22,9 +22,9 @@ package enum Explain {
       lines = named
     } else {
       let words = subject.split(separator: " ").map(String.init)
-      let program = words.count > 1 ? words.first : nil
+      let component = words.count > 1 ? words.first : nil
       let name = (words.last ?? "").drop { $0 == "-" }
-      lines = host.flag(String(name), of: program)
+      lines = host.flag(String(name), of: component)
       if lines.isEmpty { lines = host.field(String(name)) }
     }
     if ["conntrack", "hashsize"].contains(where: subject.contains), context.isWorker {

@@ -14,7 +14,7 @@ struct ExplainedHost {
 
   func path(_ path: String) -> [String] {
     let named = resources.filter { $0.resource.id.name == path }
-    guard let first = named.first else { return folder(of: path) }
+    guard let first = named.first else { return directory(of: path) }
     var lines = named.flatMap { describe($0.resource, stage: $0.stage) }
     if case .link(let link) = first.resource {
       lines += resources.filter { $0.resource.id.name == link.target }
@@ -33,12 +33,13 @@ struct ExplainedHost {
   }
 
   /// Returns lines about the closest managed directory that contains the path.
-  private func folder(of path: String) -> [String] {
-    let folders = resources.filter { item in
+  private func directory(of path: String) -> [String] {
+    let directories = resources.filter { item in
       guard case .directory(let directory) = item.resource else { return false }
       return path.hasPrefix(directory.path + "/")
     }
-    guard let nearest = folders.max(by: { $0.resource.id.name.count < $1.resource.id.name.count })
+    guard
+      let nearest = directories.max(by: { $0.resource.id.name.count < $1.resource.id.name.count })
     else { return [] }
     return ["Kubewright manages the directory of \(path), but not the path itself:"]
       + describe(nearest.resource, stage: nearest.stage)
@@ -76,7 +77,8 @@ struct ExplainedHost {
   private static func form(of resource: Resource) -> String {
     switch resource {
     case .file(let file): "file, \(file.mode) \(file.owner):\(file.group)"
-    case .directory(let folder): "directory, \(folder.mode) \(folder.owner):\(folder.group)"
+    case .directory(let directory):
+      "directory, \(directory.mode) \(directory.owner):\(directory.group)"
     case .link(let link): "link to \(link.target)"
     case .binary(let binary):
       binary.member.map { "binary, from the archive with sha256 \($0.archive.short)" }
@@ -87,9 +89,9 @@ struct ExplainedHost {
 
   /// Returns a line for each flag or field of a file that has them.
   private func contents(of path: String, _ text: String) -> [String] {
-    if let program = Self.programs.first(where: { path.hasSuffix("/\($0).service") }) {
+    if let component = Self.components.first(where: { path.hasSuffix("/\($0).service") }) {
       return Self.arguments(in: text).map { flag, value in
-        "  --\(flag)=\(value)" + Self.inOneLine(reason(for: flag, of: program))
+        "  --\(flag)=\(value)" + Self.inOneLine(reason(for: flag, of: component))
       }
     }
     guard let (kind, _) = Self.configurations.first(where: { path.hasSuffix($0.path) }) else {
@@ -100,10 +102,10 @@ struct ExplainedHost {
     }
   }
 
-  private func reason(for flag: String, of program: String) -> ComponentSetting.Reason? {
-    let key: String? = UserSettings(context).key(ofFlag: flag, of: program)
+  private func reason(for flag: String, of component: String) -> ComponentSetting.Reason? {
+    let key: String? = UserSettings(context).key(ofFlag: flag, of: component)
     return located(
-      key.map(ComponentSetting.Reason.setBy) ?? SettingNames(flagsOf: program)?.reason(for: flag)
+      key.map(ComponentSetting.Reason.setBy) ?? SettingNames(flagsOf: component)?.reason(for: flag)
     )
   }
 
@@ -127,7 +129,7 @@ struct ExplainedHost {
 
   // MARK: Flags and fields
 
-  private static let programs = ["etcd"] + ServerProgram.allCases.map(\.rawValue)
+  private static let components = ["etcd"] + KubernetesComponent.allCases.map(\.rawValue)
 
   private static let configurations: [(kind: ConfigKind, path: String)] = [
     (.kubelet, Layout.kubeletConfig), (.kubeProxy, Layout.proxyConfig),
@@ -135,14 +137,14 @@ struct ExplainedHost {
   ]
 
   func flag(_ name: String, of asked: String?) -> [String] {
-    Self.programs.filter { asked == nil || asked == $0 }.flatMap { program -> [String] in
-      guard let unit = text("/\(program).service") else { return [] }
-      let server = ServerProgram(rawValue: program)
+    Self.components.filter { asked == nil || asked == $0 }.flatMap { component -> [String] in
+      guard let unit = text("/\(component).service") else { return [] }
+      let server = KubernetesComponent(rawValue: component)
       let record = server.flatMap { Catalog.standard.record(flag: name, of: $0) }
       let given = Self.arguments(in: unit).filter { $0.flag == name }
       if !given.isEmpty {
-        return given.map { "\(program) --\(name)=\($0.value)" }
-          + Explain.lines(reason(for: name, of: program), record)
+        return given.map { "\(component) --\(name)=\($0.value)" }
+          + Explain.lines(reason(for: name, of: component), record)
       }
       guard let server, let record else { return [] }
       if let field = SettingNames.flags(server).setting(name)?.field, let kind = server.configKind,
@@ -150,11 +152,11 @@ struct ExplainedHost {
       {
         let shown = self.field(field)
         if !shown.isEmpty {
-          return ["\(program) --\(name) is not set: the configuration file has the value"] + shown
+          return ["\(component) --\(name) is not set: the configuration file has the value"] + shown
         }
       }
       return [
-        "\(program) --\(name) is not set: the default applies",
+        "\(component) --\(name) is not set: the default applies",
         "  version: \(Explain.history(record))",
       ]
     }

@@ -42,7 +42,7 @@ enum FirewallExplanation {
     switch Firewalld.method(facts) {
     case .policies:
       return [
-        "\(version) filters on \(name): Kubewright adds policies in \(Firewalld.folder).",
+        "\(version) filters on \(name): Kubewright adds policies in \(Firewalld.directory).",
         "  An iptables rule would not be enough: firewalld has its own table, and every table must accept",
         "  a packet. Policies (firewalld 0.9) apply before zones, so interfaces stay in their zones, and",
         "  your zones do not change.",

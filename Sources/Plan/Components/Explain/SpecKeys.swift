@@ -7,7 +7,7 @@ import Spec
 /// Finds the spec key that controls the resource at a path.
 enum SpecKeys {
   static func key(of resource: Resource, on host: HostSpec) -> String? {
-    UserPreparation.keys(of: resource, on: host).map(host.source(of:))
+    UserSystemResources.keys(of: resource, on: host).map(host.source(of:))
       ?? key(of: resource).map(host.source(ofKey:))
   }
 
@@ -22,7 +22,7 @@ enum SpecKeys {
 
   private static let podNetworks = CNIType.allCases.flatMap { type in
     let daemon = NetworkSpec(cni: type).podNetwork?.daemon
-    return daemon.map { ["\(Layout.binaries)/\($0.program)", type.kubeconfig] } ?? []
+    return daemon.map { ["\(Layout.binaries)/\($0.binary)", type.kubeconfig] } ?? []
   }.map { (path: $0, key: "spec.network.cni.type") }
 
   private static let table: [(path: String, key: String)] = [
@@ -39,7 +39,7 @@ enum SpecKeys {
     ("\(Layout.binaries)/runsc", "spec.hosts[].runtime.handlers"),
     ("\(Layout.binaries)/ctr", "spec.hosts[].runtime.containerd.source"),
     ("\(UnitFile.directory)/containerd.service", "spec.hosts[].runtime.containerd.source"),
-    (ProjectContainerd.folder, "spec.hosts[].runtime.containerd.source"),
+    (UpstreamContainerd.directory, "spec.hosts[].runtime.containerd.source"),
     ("\(Layout.binaries)/\(KubeRouter.name)", "spec.network.policy"),
     (KubeRouter.kubeconfig, "spec.network.policy"),
     (Layout.binaries, "spec.kubernetes.version"),
@@ -70,7 +70,7 @@ enum SpecKeys {
     (Layout.networkScript, "spec.network"),
     (Layout.podRoutes, "spec.hosts[].nodeIP, spec.network.podCIDR"),
     (Layout.nodeList, "spec.hosts[].nodeIP"),
-    (Firewalld.folder, "spec.network"),
+    (Firewalld.directory, "spec.network"),
     ("/etc/hosts", "spec.hosts[].name, spec.hosts[].nodeIP"),
   ]
 }

@@ -6,7 +6,7 @@ import Values
 
 /// A flag that a component may not have in every version.
 struct Flag: Sendable {
-  enum Need: Sendable {
+  enum Requirement: Sendable {
     /// The cluster needs the flag, so a missing flag is an internal error.
     case required
     /// Only some versions have the flag, and the others work without.
@@ -14,7 +14,7 @@ struct Flag: Sendable {
   }
   let name: String
   let value: String
-  let need: Need
+  let need: Requirement
   /// Whether the flag may be given several times.
   var isRepeated = false
 
@@ -38,21 +38,23 @@ struct Arguments: Sendable {
 
   /// - Throws: `Failure` (`internalError`) for a required flag that the minor lacks, a flag without a
   ///   reason, or one given twice.
-  init(_ program: ServerProgram, at minor: Minor, _ flags: [Flag], user: FlagValues = [:]) throws {
-    try self.init(program: program.rawValue, version: minor.description, flags, user) {
-      Catalog.standard.has(flag: $0, of: program, at: minor)
+  init(_ component: KubernetesComponent, at minor: Minor, _ flags: [Flag], user: FlagValues = [:])
+    throws
+  {
+    try self.init(component: component.rawValue, version: minor.description, flags, user) {
+      Catalog.standard.has(flag: $0, of: component, at: minor)
     }
   }
 
   /// Creates the command line of etcd, whose flags depend on its own version.
   init(etcd version: KubernetesVersion, _ flags: [Flag], user: FlagValues = [:]) throws {
-    try self.init(program: "etcd", version: version.description, flags, user) {
+    try self.init(component: "etcd", version: version.description, flags, user) {
       Catalog.standard.etcdHas(flag: $0, at: version)
     }
   }
 
   private init(
-    program: String,
+    component: String,
     version: String,
     _ flags: [Flag],
     _ user: FlagValues,
@@ -62,14 +64,14 @@ struct Arguments: Sendable {
     var words: [String] = []
     for flag in flags where user[flag.name] == nil {
       guard seen.insert(flag.name).inserted || flag.isRepeated else {
-        throw Failure(.internalError, "--\(flag.name) is given to \(program) twice")
+        throw Failure(.internalError, "--\(flag.name) is given to \(component) twice")
       }
-      guard SettingNames(flagsOf: program)?.setting(flag.name)?.reason != nil else {
-        throw Failure(.internalError, "--\(flag.name) of \(program) has no documented reason")
+      guard SettingNames(flagsOf: component)?.setting(flag.name)?.reason != nil else {
+        throw Failure(.internalError, "--\(flag.name) of \(component) has no documented reason")
       }
       guard knows(flag.name) else {
         guard flag.need == .ifKnown else {
-          throw Failure(.internalError, "\(program) \(version) has no flag --\(flag.name)")
+          throw Failure(.internalError, "\(component) \(version) has no flag --\(flag.name)")
         }
         continue
       }

@@ -55,7 +55,7 @@ struct UnitFile: Sendable {
     guard context.facts.mayLowerOOMScore else { return file(reason: reason) }
     unit.service.append(("OOMScoreAdjust", "-997"))
     var result = unit.file(reason: reason)
-    result.former = [file(reason: reason).content]
+    result.previous = [file(reason: reason).content]
     return result
   }
 
@@ -80,7 +80,7 @@ struct UnitFile: Sendable {
       return unit.file(reason: reason)
     }
     var result = unit.file(reason: reason)
-    result.former = [file(reason: reason).content]
+    result.previous = [file(reason: reason).content]
     return result
   }
 

@@ -32,7 +32,7 @@ package enum Firewalld: Component {
     case .policies:
       let files = policies(context).map { policy in
         File(
-          path: "\(folder)/\(policy.name).xml",
+          path: "\(directory)/\(policy.name).xml",
           text: policy.text,
           reason: policy.reason
         )
@@ -104,7 +104,7 @@ package enum Firewalld: Component {
     }
   }
 
-  static let folder = FirewalldPolicies.folder
+  static let directory = FirewalldPolicies.directory
 
   private struct Policy {
     /// No longer than 17 characters.

@@ -20,18 +20,18 @@ package enum KubeRouter: Component {
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard runs(context) else { return [] }
     let credentials = try credentials(context)
-    let program = try context.binary(name, reason: "Enforces NetworkPolicy.")
+    let binary = try context.binary(name, reason: "Enforces NetworkPolicy.")
     let file = Resource.file(unitFile(context).file(reason: "Starts kube-router as a firewall."))
     let service = Unit(
       name: unit,
-      dependsOn: ([program, file] + credentials.read).dependencies,
+      dependsOn: ([binary, file] + credentials.read).dependencies,
       follows: credentials.followed.dependencies,
       // kube-router fails until the node has registered.
       waitsByRestarting: true,
       reason: "kube-router runs, now and after a reboot."
     )
     // Resources are removed in reverse order, so the rules are removed after kube-router stops.
-    let own: [Resource] = [.footprint(footprint), program] + credentials.files
+    let own: [Resource] = [.footprint(footprint), binary] + credentials.files
     return CertificateFiles.directories(context).staged(.prepare)
       + (own + [file, Resource.unit(service)]).staged(.workers)
   }
@@ -48,7 +48,7 @@ package enum KubeRouter: Component {
     try context.access(
       at: kubeconfig,
       server: context.nearestAPIServer,
-      user: WorkerRights.user(of: context.host.name),
+      user: WorkerRBAC.user(of: context.host.name),
       leaf: .kubeletClient(host: context.host.name),
       reason: "Credentials of kube-router for the API."
     )
@@ -131,6 +131,6 @@ package enum KubeRouter: Component {
       ["apiGroups": ["discovery.k8s.io"], "resources": ["endpointslices"], "verbs": verbs],
       ["apiGroups": ["networking.k8s.io"], "resources": ["networkpolicies"], "verbs": verbs],
     ]
-    return [WorkerRights.role(name, rules, program: name, in: cluster)]
+    return [WorkerRBAC.role(name, rules, binary: name, in: cluster)]
   }
 }

@@ -19,7 +19,7 @@ struct NetworkScript {
 
   /// Whether the script can check for rules and routes that other tools may have removed.
   static func checks(_ context: HostContext) -> Bool {
-    checksRoutes(context) || !filters(context).isEmpty || TunnelOnly.applies(context)
+    checksRoutes(context) || !filters(context).isEmpty || WireGuardLeakFilter.applies(context)
   }
 
   private static func checksRoutes(_ context: HostContext) -> Bool {
@@ -31,7 +31,7 @@ struct NetworkScript {
     let filters = Self.filters(families[0])
     // In start order.
     var filtering = (context.needsNodeList ? ["nodes"] : []) + (filters.isEmpty ? [] : ["filters"])
-    if TunnelOnly.applies(context) { filtering.insert("fallback", at: 0) }
+    if WireGuardLeakFilter.applies(context) { filtering.insert("fallback", at: 0) }
     if families.count == 1, context.needsNodeList { filtering.append("other_family") }
     if KubeRouter.runs(context) { filtering.append("router") }
     if SwitchFilter.applies(context) { filtering.append("order") }
@@ -47,7 +47,7 @@ struct NetworkScript {
       filtering.map { "check_\($0)" }
       + (Self.checksRoutes(context) ? ["check_routes"] : [])
     let parts = (PodRoutes.forwardsAll(context) ? ["policy"] : []) + filtering + ["routes"]
-    let started = (Self.mendsProxy(families[0]) ? ["proxy"] : []) + parts
+    let started = (Self.repairsProxy(families[0]) ? ["proxy"] : []) + parts
     let functions = families.map { Self.functions($0, isOnly: families.count == 1) }
     text = """
       #!/bin/sh
@@ -66,7 +66,7 @@ struct NetworkScript {
       \(staying)\(parts.reversed().map { "    stop_\($0)" }.joined(separator: "\n"))
           ;;
       \(checked.isEmpty ? "" : "  check)\n    \(checked.joined(separator: " && "))\n    ;;\n"
-        + Self.mending(context))\
+        + Self.repairScript(context))\
       \(guarding)\
         *)
           echo "usage: $0 start|stop\(checked.isEmpty ? "" : "|check|mend")" >&2
@@ -78,17 +78,17 @@ struct NetworkScript {
   }
 
   /// Returns the cases for the timer, which also admits the new peers of a tunnel.
-  private static func mending(_ context: HostContext) -> String {
-    let mend: String = "  mend) \"$0\" check || exec \"$0\" start"
+  private static func repairScript(_ context: HostContext) -> String {
+    let repair: String = "  mend) \"$0\" check || exec \"$0\" start"
     // The peers of `vxlan` come from the list of nodes.
     guard !PodTunnels.applies(context),
       context.portsToOpen.contains(where: { $0.clients == .tunnelEnds })
     else {
-      return "\(mend) ;;\n"
+      return "\(repair) ;;\n"
     }
     let families: [String] = context.byFamily.count == 1 ? [""] : [" first", " second"]
     let calls: String = families.map { "; \"$0\" peers\($0)" }.joined()
-    return "\(mend)\(calls) ;;\n  peers) start_nodes ;;\n"
+    return "\(repair)\(calls) ;;\n  peers) start_nodes ;;\n"
   }
 
   /// The functions for one IP family.
@@ -101,8 +101,10 @@ struct NetworkScript {
       return filter
     }
     var filtering: [String] =
-      filters.isEmpty ? [] : [filterFunctions(filters + TunnelOnly.filters(context))]
-    if TunnelOnly.applies(context) { filtering.append(TunnelOnly.functions(context)) }
+      filters.isEmpty ? [] : [filterFunctions(filters + WireGuardLeakFilter.filters(context))]
+    if WireGuardLeakFilter.applies(context) {
+      filtering.append(WireGuardLeakFilter.functions(context))
+    }
     if SwitchFilter.applies(context) { filtering.append(SwitchFilter.functions(for: filters)) }
     if PodTunnels.applies(context) { filtering.append(PodTunnels.functions(context)) }
     if isOnly, context.needsNodeList { filtering.append(PortLimits.otherFamilyFunctions(context)) }
@@ -111,9 +113,9 @@ struct NetworkScript {
     let record =
       isOnly || !context.cluster.network.isIPv6 ? "" : "was_dropped=$was_dropped-ipv6\n"
     return
-      ([programs(context) + "\n" + routes(context, isOnly: isOnly)]
+      ([binaries(context) + "\n" + routes(context, isOnly: isOnly)]
       + filtering
-      + (mendsProxy(context) ? [Shell.library(PackageResources.mend_proxy_sh) + "\n"] : [])
+      + (repairsProxy(context) ? [Shell.library(PackageResources.mend_proxy_sh) + "\n"] : [])
       + (context.needsNodeList ? [nodeFunctions(context)] : [])
       + (PodRoutes.forwardsAll(context) ? [policyFunctions + record] : []))
       .joined(separator: "\n")
@@ -129,7 +131,7 @@ struct NetworkScript {
       + context.cluster.freeNodePorts.map { .init(redirection: .at($0), verdict: .accept) }
   }
 
-  private static func mendsProxy(_ context: HostContext) -> Bool {
+  private static func repairsProxy(_ context: HostContext) -> Bool {
     KubeProxy.runs(context) && !filters(context).isEmpty
   }
 
@@ -153,7 +155,7 @@ struct NetworkScript {
   }
 
   /// Returns the commands for the cluster's IP family.
-  private static func programs(_ context: HostContext) -> String {
+  private static func binaries(_ context: HostContext) -> String {
     context.cluster.network.isIPv6
       ? "ip='ip -6' iptables=ip6tables" : "ip='ip -4' iptables=iptables"
   }

@@ -74,20 +74,20 @@ enum InstalledPodNetwork: Component {
     guard context.isWorker, let daemon = context.cluster.network.podNetwork?.daemon else {
       return []
     }
-    let file = try kubeconfig(of: daemon.program, context)
+    let file = try kubeconfig(of: daemon.binary, context)
     var unit = Credentials(read: [file]).unit(daemon.unit)
     unit.waitsByRestarting = true
     return [file, .unit(unit)].staged(.workers)
   }
 
-  private static func kubeconfig(of program: String, _ context: HostContext) throws -> Resource {
+  private static func kubeconfig(of binary: String, _ context: HostContext) throws -> Resource {
     let type = context.cluster.network.cni
     return try context.kubeconfig(
       at: type.kubeconfig,
       server: context.nearestAPIServer,
-      user: WorkerRights.user(of: context.host.name),
+      user: WorkerRBAC.user(of: context.host.name),
       leaf: .kubeletClient(host: context.host.name),
-      reason: "Credentials of \(program) for the API."
+      reason: "Credentials of \(binary) for the API."
     )
   }
 
@@ -98,8 +98,8 @@ enum InstalledPodNetwork: Component {
   ) throws -> [StagedResource] {
     guard let daemon = network.daemon else { return [] }
     let type = context.cluster.network.cni
-    let program = try context.binary(
-      daemon.program,
+    let binary = try context.binary(
+      daemon.binary,
       reason: "Connects the nodes' pod subnets."
     )
     let plugins = try network.plugins.map {
@@ -109,29 +109,29 @@ enum InstalledPodNetwork: Component {
         reason: "The CNI plugin \($0), called for each pod."
       )
     }
-    let kubeconfig = try kubeconfig(of: daemon.program, context)
+    let kubeconfig = try kubeconfig(of: daemon.binary, context)
     let unit = Resource.file(
       UnitFile(
         name: daemon.unit,
         description: "\(type.rawValue) pod network",
         after: ["network.target"],
-        command: ["\(Layout.binaries)/\(daemon.program)"]
+        command: ["\(Layout.binaries)/\(daemon.binary)"]
           + files.arguments(context, kubeconfig: type.kubeconfig),
         service: [("Environment", "NODE_NAME=\(context.host.name)")] + UnitFile.alwaysRestarted
           + [("LimitNOFILE", "65536")] + files.service(context)
-      ).file(reason: "Starts \(daemon.program), which reads the nodes' subnets from the API.")
+      ).file(reason: "Starts \(daemon.binary), which reads the nodes' subnets from the API.")
     )
     let read = files.files(context)
     return (CertificateFiles.directories(context) + plugins).staged(.prepare) + read
       + [
-        program, kubeconfig, unit,
+        binary, kubeconfig, unit,
         .unit(
           Unit(
             name: daemon.unit,
-            dependsOn: ([program, kubeconfig] + read.map(\.resource) + [unit]).dependencies,
+            dependsOn: ([binary, kubeconfig] + read.map(\.resource) + [unit]).dependencies,
             // The daemon fails until the node has its subnet.
             waitsByRestarting: true,
-            reason: "\(daemon.program) runs, now and after a reboot."
+            reason: "\(daemon.binary) runs, now and after a reboot."
           )
         ),
       ].staged(.workers)
@@ -140,6 +140,6 @@ enum InstalledPodNetwork: Component {
   static func objects(_ cluster: ClusterSpec) -> [ClusterObject] {
     let type = cluster.network.cni
     guard let daemon = cluster.network.podNetwork?.daemon, let files = type.files else { return [] }
-    return [WorkerRights.role(type.rawValue, files.rules, program: daemon.program, in: cluster)]
+    return [WorkerRBAC.role(type.rawValue, files.rules, binary: daemon.binary, in: cluster)]
   }
 }

@@ -52,7 +52,7 @@ package enum PodRoutes: Component {
   private static func watch(_ context: HostContext) -> [Resource] {
     guard NetworkScript.checks(context) else { return [] }
     guard !context.isEOS else { return SwitchFilter.watcher }
-    return TimedService(
+    return TimerUnit(
       service: UnitFile(
         name: "kubewright-routes-watch.service",
         description: "Missing routes and filter rules of the pod network",
@@ -89,7 +89,7 @@ package enum PodRoutes: Component {
 
   /// Whether the rules must be in force as long as the host has pods or a tunnel.
   static func guardsPods(_ context: HostContext) -> Bool {
-    TunnelOnly.applies(context) || !context.closedWildcardPorts.isEmpty
+    WireGuardLeakFilter.applies(context) || !context.closedWildcardPorts.isEmpty
   }
 
   /// Returns the units that open ports without authentication, or start pods that do.
@@ -105,7 +105,7 @@ package enum PodRoutes: Component {
   ///
   /// Hosts that are not nodes must not be in the stage `workers`, which waits for nodes.
   private static func stage(_ context: HostContext) -> Stage {
-    if !context.portsToOpen.isEmpty || TunnelOnly.applies(context) { return .prepare }
+    if !context.portsToOpen.isEmpty || WireGuardLeakFilter.applies(context) { return .prepare }
     if context.isWorker { return .workers }
     return context.isControlPlane ? .controlPlane : .etcd
   }

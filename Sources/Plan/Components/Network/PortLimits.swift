@@ -114,7 +114,7 @@ extension ClusterSpec {
   package func closingPorts(of host: HostSpec, _ facts: HostFacts?) -> [OpenPort] {
     guard !isEKS, let guarded = facts?.guardedPorts else { return [] }
     let wanted = openPorts(of: host)
-    return (HostService.metricsPorts + OpenPort.formerTunnels).filter { port in
+    return (HostService.metricsPorts + OpenPort.previousTunnels).filter { port in
       guarded.contains(port.ports.lowerBound)
         && !wanted.contains { $0.ports == port.ports && $0.isUDP == port.isUDP }
     }

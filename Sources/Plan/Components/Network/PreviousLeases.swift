@@ -8,7 +8,7 @@ package import Resources
 /// ignores copies outside its subnet, and frees the others when their pods end.
 /// Source: plugins/ipam/host-local/backend/disk of containernetworking/plugins.
 package enum PreviousLeases {
-  private static let folder: String = "/var/lib/cni/networks"
+  private static let directory: String = "/var/lib/cni/networks"
 
   /// Returns the change with a prior step that copies the leases, if it installs the pod network.
   package static func keeping(in change: Change) -> Change {
@@ -17,10 +17,10 @@ package enum PreviousLeases {
     else { return change }
     var change: Change = change
     change.preparation = """
-      for lease in \(folder)/*/[0-9a-f]*[.:]*; do
-        [ ! -e "\(folder)/kubewright/${lease##*/}" ] && [ -f "$lease" ] || continue
-        mkdir -p \(folder)/kubewright || return 1
-        cp "$lease" \(folder)/kubewright || [ ! -e "$lease" ] || return 1
+      for lease in \(directory)/*/[0-9a-f]*[.:]*; do
+        [ ! -e "\(directory)/kubewright/${lease##*/}" ] && [ -f "$lease" ] || continue
+        mkdir -p \(directory)/kubewright || return 1
+        cp "$lease" \(directory)/kubewright || [ ! -e "$lease" ] || return 1
       done
 
       """

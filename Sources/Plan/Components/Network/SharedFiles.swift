@@ -15,23 +15,24 @@ package struct SharedFiles: Sendable {
   let podRoutes: Resource?
   /// The addresses of etcd's members.
   let members: [IPAddress]
-  let sources: ClusterSources
+  let sources: ClusterSourceAddresses
   /// The addresses of all hosts and other nodes, for hosts that limit ports to them.
   let nodeList: Resource
 
   /// `podSubnets` are those of the hosts, by name; `otherNodes` are not hosts of the spec.
   ///
-  /// `facts` have the further addresses of hosts, also of `formerHosts`, which have left the spec.
+  /// `facts` have the further addresses of hosts, also of `previousHosts`, which have left the
+  /// spec.
   package init(
     _ cluster: ClusterSpec,
     podSubnets: [String: PerFamily<CIDR>] = [:],
     otherNodes: [OtherNode] = [],
-    formerHosts: [HostSpec] = [],
+    previousHosts: [HostSpec] = [],
     facts: [String: HostFacts] = [:]
   ) {
     members = cluster.hosts(with: .etcd).map(\.nodeIP)
-    sources = ClusterSources(
-      hosts: cluster.hosts + formerHosts,
+    sources = ClusterSourceAddresses(
+      hosts: cluster.hosts + previousHosts,
       facts: facts,
       others: otherNodes,
       network: cluster.network

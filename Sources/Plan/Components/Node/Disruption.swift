@@ -46,7 +46,7 @@ extension Change {
     switch (id.kind, action) {
     case (Binary.kind, .update) where id.name.hasSuffix("/\(Kubelet.name)"): [.kubeletRelease]
     case (Package.kind, .update) where id.name == CRIO.packageName: [.runtimeMinor]
-    case (Binary.kind, .create) where id == ProjectContainerd.daemon: [.runtimeSource]
+    case (Binary.kind, .create) where id == UpstreamContainerd.daemon: [.runtimeSource]
     case (UnpackedArchive.kind, .update), (UnpackedArchive.kind, .remove): [.sandbox]
     case (Unit.kind, .remove) where id.name == "\(Kubelet.name).service": [.lostRole]
     case (File.kind, .update) where id.name.hasSuffix("/kubelet/config.yaml"):

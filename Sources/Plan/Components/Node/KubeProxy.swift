@@ -30,7 +30,7 @@ package enum KubeProxy: Component {
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard runs(context) else { return [] }
-    let program = try context.binary(name, reason: "Makes services reachable.")
+    let binary = try context.binary(name, reason: "Makes services reachable.")
     let credentials = try credentials(context)
     let configuration = Resource.file(
       File(
@@ -48,12 +48,12 @@ package enum KubeProxy: Component {
           Directory(path: Layout.proxy, ownsContents: true, reason: "kube-proxy's settings.")
         )
       ]).staged(.prepare)
-      + ([program] + credentials.files + [
+      + ([binary] + credentials.files + [
         configuration, .file(unit),
         .unit(
           Unit(
             name: "\(name).service",
-            dependsOn: ([program] + credentials.read + [configuration, .file(unit)]
+            dependsOn: ([binary] + credentials.read + [configuration, .file(unit)]
               + Firewalld.reloading(context)).dependencies,
             follows: credentials.followed.dependencies,
             proxyMode: context.cluster.network.proxyMode.rawValue,
@@ -71,7 +71,7 @@ package enum KubeProxy: Component {
     try context.access(
       at: Layout.proxyKubeconfig,
       server: context.nearestAPIServer,
-      user: WorkerRights.user(of: context.host.name),
+      user: WorkerRBAC.user(of: context.host.name),
       leaf: .kubeletClient(host: context.host.name),
       reason: "Credentials of kube-proxy for the API."
     )

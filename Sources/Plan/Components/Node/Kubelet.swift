@@ -14,12 +14,12 @@ package enum Kubelet: Component {
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard context.isWorker else { return [] }
-    let program = try context.binary(name, reason: "Runs this node's pods.")
+    let binary = try context.binary(name, reason: "Runs this node's pods.")
     let files = try files(context)
     let unit = try unit(context).file(
       reason: "Starts the kubelet; most settings are in its configuration file."
     )
-    let delivered = [program] + (try EKSAccess.binaries(context))
+    let delivered = [binary] + (try EKSAccess.binaries(context))
     let read = files + delivered + [CertificateFiles.clusterCA(context), .file(unit)]
     let directories: [Resource] =
       CertificateFiles.directories(context) + [
@@ -86,8 +86,8 @@ package enum Kubelet: Component {
       )
     )
     return try (context.eks == nil ? credentials(context) : EKSAccess.files(context)) + [settings]
-      + context.registryLogins + AdoptedRemains.kubeletSettings(context)
-      + AdoptedRemains.cgroupDriver(context)
+      + context.registryLogins + AdoptionLeftovers.kubeletSettings(context)
+      + AdoptionLeftovers.cgroupDriver(context)
   }
 
   private static func credentials(_ context: HostContext) throws -> [Resource] {
@@ -193,7 +193,7 @@ package enum Kubelet: Component {
     if EKSAccess.needsImageCredentials(context) {
       flags += [
         .set("image-credential-provider-config", EKSAccess.imageCredentials),
-        .set("image-credential-provider-bin-dir", EKSAccess.imageCredentialPrograms),
+        .set("image-credential-provider-bin-dir", EKSAccess.imageCredentialBinaries),
       ]
     }
     return flags

@@ -189,7 +189,7 @@ enum KubeletConfiguration {
         add("providerID", .string(node.providerID))
       }
     }
-    if let folder = context.staticPods { fields.append(("staticPodPath", .string(folder))) }
+    if let directory = context.staticPods { fields.append(("staticPodPath", .string(directory))) }
     if !context.host.taints.isEmpty {
       add("registerWithTaints", .array(context.host.taints.map(document)))
     }

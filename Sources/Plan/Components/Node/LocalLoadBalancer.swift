@@ -19,7 +19,7 @@ package enum LocalLoadBalancer: Component {
 
   /// Whether the host reaches the API through the local load balancer.
   private static func isNeeded(on host: HostSpec, in cluster: ClusterSpec) -> Bool {
-    cluster.services(on: host).contains { $0.program == name }
+    cluster.services(on: host).contains { $0.binary == name }
   }
 
   /// Returns an error if a host needs the load balancer but cannot install it.
@@ -65,7 +65,7 @@ package enum LocalLoadBalancer: Component {
     return (CertificateFiles.directories(context) + [authority, package] + profile(context))
       .staged(.prepare)
       + ([.file(configuration), file]
-      + Probe.localProxies.flatMap { AdoptedRemains.pod(of: $0, context) } + [
+      + Probe.localProxies.flatMap { AdoptionLeftovers.pod(of: $0, context) } + [
         .unit(
           Unit(
             name: unit,
@@ -160,21 +160,21 @@ package enum LocalLoadBalancer: Component {
   ///
   /// Up to 1.7, a separate wrapper does that.
   private static let unitFile: UnitFile = {
-    let program = "/usr/sbin/haproxy"
-    let wrapper = "\(program)-systemd-wrapper"
-    let folder = "kubewright-haproxy"
+    let binary = "/usr/sbin/haproxy"
+    let wrapper = "\(binary)-systemd-wrapper"
+    let directory = "kubewright-haproxy"
     return UnitFile(
       name: unit,
       description: "Way to the Kubernetes API servers",
       after: ["network.target"],
       command: [
         "/bin/sh", "-c",
-        "[ ! -x \(wrapper) ] || exec \(wrapper) -f \(Layout.balancer) -p /run/\(folder)/pid; "
-          + "exec \(program) -W -f \(Layout.balancer)",
+        "[ ! -x \(wrapper) ] || exec \(wrapper) -f \(Layout.balancer) -p /run/\(directory)/pid; "
+          + "exec \(binary) -W -f \(Layout.balancer)",
       ],
       service: [
-        ("User", name), ("Group", name), ("RuntimeDirectory", folder),
-        ("ExecReload", "\(program) -c -q -f \(Layout.balancer)"),
+        ("User", name), ("Group", name), ("RuntimeDirectory", directory),
+        ("ExecReload", "\(binary) -c -q -f \(Layout.balancer)"),
         ("ExecReload", "/bin/kill -USR2 $MAINPID"),
         ("KillMode", "mixed"), ("SuccessExitStatus", "143"),
       ] + UnitFile.alwaysRestarted + [("LimitNOFILE", "65536")] + UnitFile.confined

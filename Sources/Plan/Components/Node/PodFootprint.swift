@@ -23,7 +23,7 @@ package enum PodFootprint: Component {
       name: name,
       interfaces: interfaces,
       mountsBelow: [Layout.kubelet, isCRIO ? "/run/containers" : "/run/containerd"]
-        + Handlers.mountFolders(context),
+        + Handlers.mountDirectories(context),
       chainPrefixes: ["KUBE-", "CNI-", "KUBEWRIGHT-"]
         + (podNetwork?.chainPrefixes ?? []),
       networkNamespacePrefixes: ["cni-"],

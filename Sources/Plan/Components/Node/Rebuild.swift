@@ -109,7 +109,7 @@ package struct Rebuild: Sendable {
       return "footprint_\(index)() {\n\(Footprint.removal(of: entry))}"
     }
     return """
-      state=\(HostScript.stateFolder)
+      state=\(HostScript.stateDirectory)
       \((Self.functions + definitions).joined(separator: "\n\n"))
       rebuild() {
       \(calls.map { "  \($0) || return 1\n" }.joined())}
@@ -162,7 +162,7 @@ package struct Rebuild: Sendable {
     switch host.runtime.engine {
     case .containerd:
       let binary: String =
-        ProjectContainerd.isUsed(on: host) ? ProjectContainerd.daemon.name : Containerd.name
+        UpstreamContainerd.isUsed(on: host) ? UpstreamContainerd.daemon.name : Containerd.name
       let others: String = losesOtherNamespaces ? "lose" : "keep"
       return Shell.command(["discard_containerd", binary, containerdRoot, containerdState, others])
     case .crio:

@@ -125,8 +125,8 @@ struct CRIOConfiguration {
       "Where the pod network is described."
     )
     // Every version reads the older key, but versions with the newer one log a warning.
-    let folders: TOMLText.Value = .texts([Layout.cniPlugins])
-    if !(try keys.setIfKnown("network.plugin_dirs", folders, "The CNI plugins.")) {
+    let directories: TOMLText.Value = .texts([Layout.cniPlugins])
+    if !(try keys.setIfKnown("network.plugin_dirs", directories, "The CNI plugins.")) {
       try keys.set("network.plugin_dir", .text(Layout.cniPlugins), "The CNI plugins.")
     }
   }

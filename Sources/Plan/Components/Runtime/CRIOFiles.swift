@@ -23,7 +23,7 @@ package enum CRIOFiles {
 
   static let absences: [Resource] = packagedNetworks.map { name in
     .absence(
-      Absence(
+      AbsentFile(
         path: "\(Layout.cniConfigurations)/\(name)",
         reason: "The package's example of a pod network: the cluster has its own."
       )
@@ -32,10 +32,10 @@ package enum CRIOFiles {
 
   static func resources(_ context: HostContext) throws -> [Resource] {
     let hasDropIns = Catalog.standard.has(.crioDropIns, at: context.crioMinor)
-    let folder = Resource.directory(
+    let directory = Resource.directory(
       Directory(path: "/etc/crio/crio.conf.d", reason: "Parts of CRI-O's configuration.")
     )
-    return (hasDropIns ? [folder] : [])
+    return (hasDropIns ? [directory] : [])
       + [
         .file(
           File(

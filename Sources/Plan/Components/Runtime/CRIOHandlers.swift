@@ -36,7 +36,7 @@ struct CRIOHandlers {
       )
     }
     if handlers.contains(where: { $0.type == .kata }), isVirtualMachine { try namespaces(&keys) }
-    for program in context.handlerPrograms { try table(program, &keys) }
+    for binary in context.handlerBinaries { try table(binary, &keys) }
   }
 
   /// Whether Kata is a shim in this minor, not an OCI runtime.
@@ -80,8 +80,8 @@ struct CRIOHandlers {
 
   // MARK: Handlers
 
-  private func table(_ program: HandlerProgram, _ keys: inout CRIOKeys) throws {
-    let (handler, path) = (program.handler, program.path)
+  private func table(_ binary: HandlerBinary, _ keys: inout CRIOKeys) throws {
+    let (handler, path) = (binary.handler, binary.path)
     let reason = "Runs pods of the handler \(handler.name): \(handler.type.rawValue)."
     if HandlerRequest.isByTrust(handler.name, crio: minor) {
       try keys.set("runtime.runtime_untrusted_workload", .text(path), reason)
@@ -89,7 +89,7 @@ struct CRIOHandlers {
     }
     let table = "runtime.runtimes.\(handler.name)"
     try keys.set("\(table).runtime_path", .text(path), reason)
-    let isMachine = program.shim != nil
+    let isMachine = binary.shim != nil
     try keys.setIfKnown(
       "\(table).runtime_type",
       .text(isMachine ? "vm" : "oci"),
@@ -97,7 +97,7 @@ struct CRIOHandlers {
     )
     try keys.setIfKnown(
       "\(table).runtime_root",
-      .text(program.isGVisor ? "/run/runsc" : isMachine ? "/run/vc" : "/run/\(handler.name)"),
+      .text(binary.isGVisor ? "/run/runsc" : isMachine ? "/run/vc" : "/run/\(handler.name)"),
       "Where it keeps its state."
     )
     if !isMachine, let monitor {
@@ -110,7 +110,7 @@ struct CRIOHandlers {
         "A privileged pod is so within its machine only."
       )
     }
-    if isMachine, let configuration = program.configuration {
+    if isMachine, let configuration = binary.configuration {
       try keys.setIfKnown(
         "\(table).runtime_config_path",
         .text(configuration),

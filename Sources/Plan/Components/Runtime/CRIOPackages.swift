@@ -43,8 +43,8 @@ package enum CRIOPackages {
     else { return nil }
     return PackageUpgrade(
       minor: context.crioMinor,
-      program: "\(Layout.binaries)/\(Kubelet.name)",
-      programMinor: context.minor
+      binary: "\(Layout.binaries)/\(Kubelet.name)",
+      binaryMinor: context.minor
     )
   }
 
@@ -168,8 +168,8 @@ package enum CRIOPackages {
     at minor: Minor
   ) -> (url: String, signer: String) {
     let catalog = Catalog.standard
-    if let keys, let url = catalog.former(.crioRepository, at: minor),
-      let signer = catalog.former(.crioSigner, at: minor), key(of: signer, in: keys) != nil
+    if let keys, let url = catalog.previous(.crioRepository, at: minor),
+      let signer = catalog.previous(.crioSigner, at: minor), key(of: signer, in: keys) != nil
     {
       return (url, signer)
     }

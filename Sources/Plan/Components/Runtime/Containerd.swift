@@ -33,7 +33,7 @@ package enum Containerd: Component {
     )
     let files =
       try [configuration] + place(context) + [openFiles(context)]
-      + HTTPProxy.runtimeFiles(context) + ProjectContainerd.resources(context)
+      + HTTPProxy.runtimeFiles(context) + UpstreamContainerd.resources(context)
     let delivered = try PreloadedImages(context, engine: name)
     let withoutRestart: [Resource] =
       ContainerdRegistries.resources(context) + SELinux.containerdLabel(context)
@@ -114,7 +114,7 @@ package enum Containerd: Component {
   private static func package(_ context: HostContext) throws -> [Resource] {
     // A damaged containerd reports no version.
     let isInstalled: Bool = context.installed.contains(ResourceID(kind: Package.kind, name: name))
-    if ProjectContainerd.isUsed(on: context.host), context.facts.containerdVersion == nil,
+    if UpstreamContainerd.isUsed(on: context.host), context.facts.containerdVersion == nil,
       !isInstalled
     {
       return []
@@ -126,7 +126,7 @@ package enum Containerd: Component {
             name: "containerd",
             manager: manager.rawValue,
             // A containerd from Docker's own package stays unchanged.
-            program: "containerd",
+            binary: "containerd",
             reason: "Runs containers; the distribution provides security updates."
           )
         )
@@ -146,14 +146,14 @@ package enum Containerd: Component {
   /// Returns the package with `ctr`, which SUSE's containerd lacks, if there are archives to load.
   private static func client(_ context: HostContext, for delivered: PreloadedImages) -> [Resource] {
     guard context.packageManager == .zypper, !delivered.images.isEmpty,
-      !ProjectContainerd.isUsed(on: context.host)
+      !UpstreamContainerd.isUsed(on: context.host)
     else { return [] }
     return [
       .package(
         Package(
           name: "containerd-ctr",
           manager: PackageManager.zypper.rawValue,
-          program: "ctr",
+          binary: "ctr",
           reason: "Loads images from archives into containerd."
         )
       )
@@ -163,10 +163,12 @@ package enum Containerd: Component {
   /// Returns the lines for the host's own directories, which have its images and running containers.
   ///
   /// The next probe finds them in our file, so they stay.
-  private static func folders(_ facts: HostFacts) -> String {
+  private static func directorySettings(_ facts: HostFacts) -> String {
     [("root", "/var/lib/containerd"), ("state", "/run/containerd")].map { key, usual in
-      guard let folder = facts.setup?.containerdFolders[key], folder != usual else { return "" }
-      return "# Kept from this host's former file.\n\(key) = \(folder.jsonQuoted)\n"
+      guard let directory = facts.setup?.containerdFolders[key], directory != usual else {
+        return ""
+      }
+      return "# Kept from this host's former file.\n\(key) = \(directory.jsonQuoted)\n"
     }.joined()
   }
 
@@ -216,7 +218,7 @@ package enum Containerd: Component {
     return """
       # Written by kubewright.
       version = 2
-      \(folders(context.facts))
+      \(directorySettings(context.facts))
       [plugins."io.containerd.grpc.v1.cri"]
         sandbox_image = "\(pause)"\(EKSPodSettings.containerdLines(context))
         # Where nothing may lower an oom_score_adj, runc would die of trying.

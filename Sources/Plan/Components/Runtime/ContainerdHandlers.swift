@@ -12,27 +12,27 @@ enum ContainerdHandlers {
   /// Source: containerd docs/cri/config.md of 1.6 and 2.0; kata-containers
   /// docs/how-to/containerd-kata.md; gvisor g3doc/user_guide/containerd/configuration.md.
   static func containerd(_ context: HostContext) -> String {
-    context.handlerPrograms.map { table($0, context) }.joined()
+    context.handlerBinaries.map { table($0, context) }.joined()
   }
 
-  private static func table(_ program: HandlerProgram, _ context: HostContext) -> String {
-    let handler = program.handler
+  private static func table(_ binary: HandlerBinary, _ context: HostContext) -> String {
+    let handler = binary.handler
     let name = "[plugins.\"io.containerd.grpc.v1.cri\".containerd.runtimes.\(handler.name)"
     // Kata's binary is a shim under any name.
-    let isShim = program.shim != nil || handler.type == .kata
-    let type = isShim ? shimType(program, context) : "io.containerd.runc.v2"
+    let isShim = binary.shim != nil || handler.type == .kata
+    let type = isShim ? shimType(binary, context) : "io.containerd.runc.v2"
     var lines = ["", "      \(name)]"]
     lines.append("        # Runs pods of the handler \(handler.name): \(handler.type.rawValue).")
     lines.append("        runtime_type = \(type.jsonQuoted)")
-    if isShim, program.path.hasPrefix("/") {
-      lines.append("        runtime_path = \(program.path.jsonQuoted)")
+    if isShim, binary.path.hasPrefix("/") {
+      lines.append("        runtime_path = \(binary.path.jsonQuoted)")
     }
     if handler.type == .kata {
       lines.append("        # A privileged pod is so within its machine only.")
       lines.append("        privileged_without_host_devices = true")
       lines.append("        pod_annotations = [\"io.katacontainers.*\"]")
     }
-    let options = isShim ? shimOptions(program) : runcOptions(program, context.facts)
+    let options = isShim ? shimOptions(binary) : runcOptions(binary, context.facts)
     if !options.isEmpty {
       lines += ["", "        \(name).options]"] + options.map { "          \($0)" }
     }
@@ -45,24 +45,24 @@ enum ContainerdHandlers {
   /// it also for pods that started under another type.
   ///
   /// Source: containerd container.go of these releases; runtime/v2/README.md.
-  private static func shimType(_ program: HandlerProgram, _ context: HostContext) -> String {
+  private static func shimType(_ binary: HandlerBinary, _ context: HostContext) -> String {
     let takesPaths = Containerd.release(on: context.host, in: context.cluster, facts: context.facts)
       .map { $0.minor >= Catalog.firstContainerdWithShimPaths }
-    guard let shim = program.shim, program.isInPATH || takesPaths == false else {
-      return program.path
+    guard let shim = binary.shim, binary.isInPATH || takesPaths == false else {
+      return binary.path
     }
     return "io.containerd.\(shim.name).\(shim.version)"
   }
 
   /// runc's shim starts OCI runtimes, and each handler has options of its own.
-  private static func runcOptions(_ program: HandlerProgram, _ facts: HostFacts) -> [String] {
-    ["BinaryName = \(program.path.jsonQuoted)"]
+  private static func runcOptions(_ binary: HandlerBinary, _ facts: HostFacts) -> [String] {
+    ["BinaryName = \(binary.path.jsonQuoted)"]
       + (CgroupDriver(facts) == .systemd ? ["SystemdCgroup = true"] : [])
   }
 
-  private static func shimOptions(_ program: HandlerProgram) -> [String] {
-    guard let path = program.configuration else { return [] }
-    return (program.isGVisor ? ["TypeUrl = \"io.containerd.runsc.v1.options\""] : [])
+  private static func shimOptions(_ binary: HandlerBinary) -> [String] {
+    guard let path = binary.configuration else { return [] }
+    return (binary.isGVisor ? ["TypeUrl = \"io.containerd.runsc.v1.options\""] : [])
       + ["ConfigPath = \(path.jsonQuoted)"]
   }
 }

@@ -18,10 +18,10 @@ package enum Docker: Component {
     let package = try package(context)
     let settings = settings(context)
     let configuration =
-      try (settings.map { [folder, Resource.file($0)] } ?? []) + HTTPProxy.runtimeFiles(context)
+      try (settings.map { [directory, Resource.file($0)] } ?? []) + HTTPProxy.runtimeFiles(context)
     let authorities = context.registryAuthorities(in: Layout.dockerAuthorities)
     let delivered = try PreloadedImages(context, engine: name)
-    let driver = try usesShim(context) ? shimFolder : CRIDockerd.resources(context)
+    let driver = try usesShim(context) ? shimDirectory : CRIDockerd.resources(context)
     return (package + client(context) + delivered.archives).staged(.prepare)
       + (configuration + authorities + olderClients(context) + [
         .unit(
@@ -58,7 +58,7 @@ package enum Docker: Component {
         Package(
           name: manager == .apt ? "docker.io" : "docker",
           manager: manager.rawValue,
-          program: "dockerd",
+          binary: "dockerd",
           reason: "Runs containers; Docker's own packages work too."
         )
       )
@@ -71,7 +71,7 @@ package enum Docker: Component {
     var package = Package(
       name: "docker-cli",
       manager: PackageManager.apt.rawValue,
-      program: "docker",
+      binary: "docker",
       reason: "The command `docker`, unless Docker's own package brings it."
     )
     package.isFallback = true
@@ -101,7 +101,7 @@ package enum Docker: Component {
     ]
   }
 
-  private static let folder = Resource.directory(
+  private static let directory = Resource.directory(
     Directory(path: "/etc/docker", reason: "Docker's configuration.")
   )
 
@@ -151,7 +151,7 @@ package enum Docker: Component {
     ]
   }
 
-  private static let shimFolder = [
+  private static let shimDirectory = [
     StagedResource(
       .prepare,
       .directory(
@@ -171,7 +171,7 @@ enum CRIDockerd {
 
   /// - Throws: `Failure` (`artifact`) if the binary is missing, with the way to provide it.
   static func resources(_ context: HostContext) throws -> [StagedResource] {
-    let program = try context.suppliedBinary(
+    let binaryName = try context.suppliedBinary(
       "cri-dockerd",
       reason: "Connects the kubelet to Docker."
     )
@@ -193,13 +193,13 @@ enum CRIDockerd {
       service: [("KillMode", "process")] + UnitFile.alwaysRestarted + [("LimitNOFILE", "65536")]
     ).file(reason: "Starts cri-dockerd.")
     return [
-      StagedResource(.workers, program), StagedResource(.workers, .file(file)),
+      StagedResource(.workers, binaryName), StagedResource(.workers, .file(file)),
       StagedResource(
         .workers,
         .unit(
           Unit(
             name: unit,
-            dependsOn: [program, .file(file)].dependencies,
+            dependsOn: [binaryName, .file(file)].dependencies,
             reason: "The kubelet reaches Docker, now and after a reboot."
           )
         )
@@ -212,21 +212,21 @@ extension HostContext {
   /// Returns a binary that only the user can provide.
   /// - Throws: `Failure` (`artifact`) if the binary is missing, with the way to provide it.
   func suppliedBinary(
-    _ program: String,
+    _ binaryName: String,
     in directory: String = Layout.binaries,
     reason: String
   ) throws -> Resource {
-    guard binaries[program] != nil else {
+    guard binaries[binaryName] != nil else {
       let architecture = facts.architecture.rawValue
       throw Failure(
         .artifact,
         host: host.name,
-        "the binary \(program) for \(architecture) is missing",
+        "the binary \(binaryName) for \(architecture) is missing",
         why: "kubewright cannot download it",
-        remedy: "copy it to a directory as \(architecture)/\(program) and add {folder: PATH} to "
+        remedy: "copy it to a directory as \(architecture)/\(binaryName) and add {folder: PATH} to "
           + "spec.artifacts.sources"
       )
     }
-    return try binary(program, in: directory, reason: reason)
+    return try binary(binaryName, in: directory, reason: reason)
   }
 }

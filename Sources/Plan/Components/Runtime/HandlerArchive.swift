@@ -62,10 +62,10 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
   var decompressor: String { self == .legacyKata ? "xz" : "zstd" }
 
   /// The path of its shim on hosts.
-  var shim: String { "\(layout.folder)/\(layout.programs[0])" }
+  var shim: String { "\(layout.directory)/\(layout.binaries[0])" }
 
   /// The first binary is the shim; the configuration files of Kata expect its directory.
-  private var layout: (folder: String, top: String, programs: [String]) {
+  private var layout: (directory: String, top: String, binaries: [String]) {
     switch self {
     case .kata: ("/opt/kata", "opt/kata", ["runtime-rs/bin/containerd-shim-kata-v2"])
     case .legacyKata: ("/opt/kata", "opt/kata", ["bin/containerd-shim-kata-v2"])
@@ -87,11 +87,11 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
     )
     guard case .binary(let archive) = file else { return [] }
     let unpacked = UnpackedArchive(
-      folder: layout.folder,
+      directory: layout.directory,
       archive: archive.path,
       digest: archive.digest,
       top: layout.top,
-      programs: layout.programs,
+      binaries: layout.binaries,
       reason: "\(title) runs pods in sandboxes."
     )
     let store = Directory(path: Self.store, ownsContents: true, reason: "Archives of sandboxes.")
@@ -116,7 +116,7 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
     let reason = "gVisor's shim looks for runsc in PATH."
     return [
       .link(
-        Link(path: "\(Layout.binaries)/runsc", target: "\(layout.folder)/runsc", reason: reason)
+        Link(path: "\(Layout.binaries)/runsc", target: "\(layout.directory)/runsc", reason: reason)
       )
     ]
   }

@@ -14,13 +14,13 @@ package enum Handlers: Component {
   package static let clearContainersRuntime = "/usr/bin/cc-runtime"
 
   /// Returns the directories below which sandboxes mount the volumes of their pods.
-  static func mountFolders(_ context: HostContext) -> [String] {
-    let hasKata = context.handlerPrograms.contains {
+  static func mountDirectories(_ context: HostContext) -> [String] {
+    let hasKata = context.handlerBinaries.contains {
       $0.handler.type == .kata || $0.shim?.name == "kata"
     }
     // gVisor's shim uses containerd's directory with any runtime.
     let hasGVisor =
-      context.host.runtime.engine == .crio && context.handlerPrograms.contains(where: \.isGVisor)
+      context.host.runtime.engine == .crio && context.handlerBinaries.contains(where: \.isGVisor)
     return (hasKata ? ["/run/kata-containers"] : []) + (hasGVisor ? ["/run/containerd/runsc"] : [])
   }
 
@@ -28,10 +28,10 @@ package enum Handlers: Component {
     guard context.isWorker else { return [] }
     let handlers = context.host.runtime.handlers
     let archives = HandlerArchive.all(on: context.host, in: context.cluster, facts: context.facts)
-    let programs =
+    let binaries =
       try packages(handlers, context) + unpackers(of: archives, context)
       + archives.flatMap { try $0.resources(context) } + required(context)
-    return programs.staged(.prepare)
+    return binaries.staged(.prepare)
       + (clearContainers(handlers) + legacyKata(context) + gvisor(handlers, context))
       .staged(.workers)
   }
@@ -43,13 +43,13 @@ package enum Handlers: Component {
   {
     guard !archives.isEmpty, let manager = context.packageManager else { return [] }
     let named = context.host.runtime.handlers.flatMap(\.packages)
-    let programs = Set(archives.map(\.decompressor)).sorted() + (manager == .apt ? [] : ["tar"])
+    let binaries = Set(archives.map(\.decompressor)).sorted() + (manager == .apt ? [] : ["tar"])
     let reason = "Unpacks the archives of sandboxes."
-    return programs.compactMap { program -> Resource? in
-      let name: String = program == "xz" && manager == .apt ? "xz-utils" : program
+    return binaries.compactMap { binary -> Resource? in
+      let name: String = binary == "xz" && manager == .apt ? "xz-utils" : binary
       guard !named.contains(name) else { return nil }
       return .package(
-        Package(name: name, manager: manager.rawValue, program: program, reason: reason)
+        Package(name: name, manager: manager.rawValue, binary: binary, reason: reason)
       )
     }
   }
@@ -58,15 +58,15 @@ package enum Handlers: Component {
   private static func required(_ context: HostContext) -> [Resource] {
     let runtime = context.host.runtime
     var seen: Set<String> = []
-    return context.handlerPrograms.filter { $0.archive == nil && seen.insert($0.path).inserted }
-      .map { program in
-        .program(
-          RequiredProgram(
-            path: program.path,
+    return context.handlerBinaries.filter { $0.archive == nil && seen.insert($0.path).inserted }
+      .map { binary in
+        .requiredBinary(
+          RequiredBinary(
+            path: binary.path,
             packages: runtime.handlers.flatMap(\.packages),
             configuration: runtime.engine == .crio
               ? CRIOConfiguration.path(at: context.crioMinor) : Layout.containerdConfig,
-            reason: "Runs pods of the handler \(program.handler.name)."
+            reason: "Runs pods of the handler \(binary.handler.name)."
           )
         )
       }
@@ -118,7 +118,7 @@ package enum Handlers: Component {
 
   /// Returns the file that Kata's shim prefers to the one in its archive.
   private static func legacyKata(_ context: HostContext) -> [Resource] {
-    let isNeeded = context.handlerPrograms.contains {
+    let isNeeded = context.handlerBinaries.contains {
       $0.archive == .legacyKata && $0.handler.configuration == nil
     }
     guard isNeeded else { return [] }
@@ -150,6 +150,6 @@ package enum Handlers: Component {
 
       """
     let reason = "Makes gVisor agree with the kubelet and the runtime."
-    return [.file(File(path: HandlerProgram.gvisorConfiguration, text: text, reason: reason))]
+    return [.file(File(path: HandlerBinary.gvisorConfiguration, text: text, reason: reason))]
   }
 }

@@ -137,14 +137,14 @@ package enum ShellImage {
   package static let published = Catalog.standard.fact(.testImage, at: minor)
   /// The image that earlier versions of Kubewright named, which old bundles and directories still
   /// contain.
-  package static let former = Catalog.standard.former(.testImage, at: minor)
+  package static let previous = Catalog.standard.previous(.testImage, at: minor)
 
   private static let minor = Catalog.standard.newest.minor
 }
 
 extension ShellImage {
   /// The images with busybox that Kubewright's pods work with, the best first.
-  package static let usable = [delivered, published, former].compactMap(\.self)
+  package static let usable = [delivered, published, previous].compactMap(\.self)
 
   /// Returns the best of the images that are `present`, or else the one that nodes can pull.
   package static func best(of present: Set<String>) -> String {

@@ -36,12 +36,12 @@ extension HostContext {
   /// expects them.
   ///
   /// Runtimes read them at each pull.
-  func registryAuthorities(in folder: String) -> [Resource] {
+  func registryAuthorities(in directory: String) -> [Resource] {
     cluster.registries.compactMap { registry in
       registryFiles.authorities[registry.name].map { certificates in
         .file(
           File(
-            path: Self.authorityPath(of: registry.name, in: folder),
+            path: Self.authorityPath(of: registry.name, in: directory),
             text: certificates,
             reason: "The CA of \(registry.name)."
           )
@@ -50,8 +50,8 @@ extension HostContext {
     }
   }
 
-  static func authorityPath(of registry: String, in folder: String) -> String {
-    "\(folder)/\(registry)/ca.crt"
+  static func authorityPath(of registry: String, in directory: String) -> String {
+    "\(directory)/\(registry)/ca.crt"
   }
 
   /// Returns `USER:PASSWORD` in base64; nil if the registry has no credentials.

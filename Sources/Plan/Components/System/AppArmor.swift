@@ -30,7 +30,7 @@ enum AppArmor: Component {
   /// Lets curl use our files; its profile allows only home and temporary directories.
   private static func curl(_ context: HostContext) -> [Resource] {
     guard context.facts.paths.contains("/etc/apparmor.d/curl") else { return [] }
-    var rules = ["\(HostScript.stateFolder)/{cache,tmp}/* rw,", "\(Layout.pki)/ca.crt r,"]
+    var rules = ["\(HostScript.stateDirectory)/{cache,tmp}/* rw,", "\(Layout.pki)/ca.crt r,"]
     if context.isControlPlane, context.cluster.controlPlane.virtualIP != nil {
       rules.append("\(Layout.pki)/apiserver-kubelet-client.{crt,key} r,")
     }

@@ -17,7 +17,7 @@ struct DataDirectory: Sendable {
     var all: [Self] = [Self(path: "/var/lib/kubewright", unit: nil)]
     if host.roles.contains(.etcd) {
       all.append(Self(path: Layout.etcdData, unit: "etcd.service"))
-      all.append(Self(path: HostSnapshot.folder, unit: nil))
+      all.append(Self(path: HostSnapshot.directory, unit: nil))
     }
     guard host.roles.contains(.worker) else { return all }
     all.append(Self(path: images(of: host, facts: facts), unit: host.runtime.engine.unit))

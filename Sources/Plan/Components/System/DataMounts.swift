@@ -38,7 +38,7 @@ enum DataMounts: Component {
       resources.append(.file(file))
     }
     if disks.isAccepted {
-      let acceptance = Absence(
+      let acceptance = AbsentFile(
         path: DataDisks.acceptance,
         ours: "the host continues with the disks that it has now",
         reason: "The file confirms one change of disks, and must not hide a later loss."

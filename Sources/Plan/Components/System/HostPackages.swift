@@ -13,7 +13,7 @@ import Values
 /// calls; ethtool, which no kubelet calls (pkg/kubelet/dockershim/network of 1.11 and 1.23); and
 /// mount.nfs and similar helpers, which only pods with such volumes need.
 enum HostPackages {
-  private struct Program {
+  private struct RequiredTool {
     var name: String
     var reason: String
   }
@@ -23,17 +23,17 @@ enum HostPackages {
   /// Otherwise the next run would remove the packages that the first one installed.
   static func packages(_ context: HostContext) -> [Resource] {
     guard let manager = context.packageManager else { return [] }
-    let programs: [Program] = called(context)
-    let packages: [Resource] = programs.map { program in
+    let tools: [RequiredTool] = called(context)
+    let packages: [Resource] = tools.map { tool in
       .package(
         Package(
-          name: manager.package(of: program.name),
+          name: manager.package(of: tool.name),
           manager: manager.rawValue,
-          reason: program.reason
+          reason: tool.reason
         )
       )
     }
-    guard context.facts.hasExtraModules, programs.contains(where: { $0.name == "iptables" })
+    guard context.facts.hasExtraModules, tools.contains(where: { $0.name == "iptables" })
     else { return packages }
     var modules = Package(
       name: "kernel-modules-extra",
@@ -44,18 +44,18 @@ enum HostPackages {
     return [.package(modules)] + packages
   }
 
-  private static func called(_ context: HostContext) -> [Program] {
+  private static func called(_ context: HostContext) -> [RequiredTool] {
     let network = context.cluster.network
-    var programs: [Program] = []
+    var tools: [RequiredTool] = []
     func add(_ name: String, _ reason: String) {
-      programs.append(Program(name: name, reason: reason))
+      tools.append(RequiredTool(name: name, reason: reason))
     }
     if PodRoutes.isNeeded(context) { add("ip", "The network script calls `ip`.") }
     if context.isWorker || PodRoutes.filters(context) {
       add("iptables", "kube-proxy, portmap and the network script call `iptables`.")
     }
-    guard context.isWorker else { return programs }
-    if Catalog.standard.has(.conntrackProgram, at: context.minor) {
+    guard context.isWorker else { return tools }
+    if Catalog.standard.has(.conntrackBinary, at: context.minor) {
       add("conntrack", "kube-proxy calls `conntrack`.")
     }
     // Debian's installer leaves this package out of small systems; other distributions always have
@@ -70,7 +70,7 @@ enum HostPackages {
     }
     if network.proxyMode == .nftables { add("nft", "kube-proxy's mode nftables calls `nft`.") }
     if forwardsBySocat(context) { add("socat", "Port forwards to pods need `socat`.") }
-    return programs
+    return tools
   }
 
   /// Whether the runtime needs socat for port forwards.
@@ -93,12 +93,12 @@ extension PackageManager {
   ///
   /// If there is no package `iptables`, iptables-nft provides the name (Fedora 34, RHEL 9, Amazon
   /// Linux 2023).
-  fileprivate func package(of program: String) -> String {
-    switch program {
+  fileprivate func package(of tool: String) -> String {
+    switch tool {
     case "ip": [.apt, .zypper].contains(self) ? "iproute2" : "iproute"
     case "conntrack": self == .apt ? "conntrack" : "conntrack-tools"
     case "nft": "nftables"
-    default: program
+    default: tool
     }
   }
 }

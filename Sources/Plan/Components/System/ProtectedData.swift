@@ -15,24 +15,24 @@ package enum ProtectedData: Sendable, CaseIterable {
   /// Returns the directory whose data is deleted with a manifest entry; nil if there is none.
   package init?(deletedWith entry: ManifestEntry) {
     let id: ResourceID = entry.id.atUsualPath
-    guard let folder = Self.allCases.first(where: { $0.resource.id == id }),
+    guard let directory = Self.allCases.first(where: { $0.resource.id == id }),
       Directory.removesContents(of: entry)
     else { return nil }
-    self = folder
+    self = directory
   }
 
   var resource: Resource {
     switch self {
     case .etcd:
-      folder(Layout.etcdData, owner: "etcd", "The data of the etcd member (CIS 1.1.11, 1.1.12).")
+      directory(Layout.etcdData, owner: "etcd", "The data of the etcd member (CIS 1.1.11, 1.1.12).")
     case .snapshots:
-      folder(EtcdSnapshots.folder, "Snapshots of etcd, which hold everything in the API.")
-    case .auditLogs: folder(Layout.auditLogs, "The audit log, for root only.")
-    case .pods: folder(Layout.kubelet, mode: 0o755, "The kubelet's pods and volumes.")
+      directory(EtcdSnapshots.directory, "Snapshots of etcd, which hold everything in the API.")
+    case .auditLogs: directory(Layout.auditLogs, "The audit log, for root only.")
+    case .pods: directory(Layout.kubelet, mode: 0o755, "The kubelet's pods and volumes.")
     }
   }
 
-  private func folder(
+  private func directory(
     _ path: String,
     mode: FileMode = 0o700,
     owner: String = "root",

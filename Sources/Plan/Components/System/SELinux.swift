@@ -21,7 +21,7 @@ enum SELinux {
       guard case .file(var file) = item.resource, file.path.hasPrefix(UnitFile.directory),
         let content = allowingTransitions(in: file.content)
       else { return item }
-      file.former.append(file.content)
+      file.previous.append(file.content)
       file.content = content
       return StagedResource(item.stage, .file(file))
     }
@@ -46,14 +46,14 @@ enum SELinux {
     let confines: Bool = context.host.runtime.containerd.settings.contains {
       $0.keys.last == "enable_selinux" && $0.value.bool == true
     }
-    guard confines, context.facts.hasSELinux, ProjectContainerd.isUsed(on: context.host)
+    guard confines, context.facts.hasSELinux, UpstreamContainerd.isUsed(on: context.host)
     else { return [] }
     let file = File(
       path: "\(UnitFile.directory)/containerd.service.d/70-kubewright-selinux.conf",
       text: """
         # Written by kubewright.
         [Service]
-        ExecStartPre=-/usr/bin/chcon -t container_runtime_exec_t \(ProjectContainerd.daemon.name)
+        ExecStartPre=-/usr/bin/chcon -t container_runtime_exec_t \(UpstreamContainerd.daemon.name)
 
         """,
       mode: 0o600,

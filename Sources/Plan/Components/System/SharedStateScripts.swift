@@ -16,32 +16,32 @@ package enum SharedStateScripts {
   /// Makes the directory; fails on a host that belongs to no cluster.
   package static let prepare = library + "prepare_shared\n"
 
-  private static let folder = "/var/lib/kubewright/shared"
+  private static let directory = "/var/lib/kubewright/shared"
 
   /// Ends the sharing with a version that has no file, so that all previous directories are outdated.
   package static func abandon(as version: Int) -> String { library + "abandon_shared \(version)\n" }
 
   /// Where a file is uploaded to; operators who store a version at the same time use different files.
-  package static func upload(of file: Digest) -> String { "\(folder)/\(file.short).upload" }
+  package static func upload(of file: Digest) -> String { "\(directory)/\(file.short).upload" }
 
   /// Prints the file of a version in Base64.
   package static func content(of version: Int) -> String {
     library + "print_shared \(version)\n"
   }
 
-  /// Makes an uploaded file the present `version`, if the host has none after `former`.
-  package static func commit(_ upload: String, as version: Int, after former: Int) -> String {
-    library + "commit_shared \(former) \(version) \(Shell.quote(upload))\n"
+  /// Makes an uploaded file the present `version`, if the host has none after `previous`.
+  package static func commit(_ upload: String, as version: Int, after previous: Int) -> String {
+    library + "commit_shared \(previous) \(version) \(Shell.quote(upload))\n"
   }
 
   /// Locks the cluster for one operator while the script runs.
   ///
-  /// It prints `held TICKET VERSION` every second, and takes over a lock that has the `former`
+  /// It prints `held TICKET VERSION` every second, and takes over a lock that has the `previous`
   /// ticket. If another operator holds the lock, it prints that operator's name and exits with
   /// `HostScript.busyExitCode`.
-  package static func hold(for person: String, after former: String = "") -> String {
+  package static func hold(for person: String, after previous: String = "") -> String {
     library + HostScript.lockFunctions + "\nstop() { echo \"$1\" >&2; exit 1; }\n"
-      + Shell.command(["hold_cluster", person, former]) + "\n"
+      + Shell.command(["hold_cluster", person, previous]) + "\n"
   }
 
   /// Prints the version, and in a second line the operator who holds the lock.

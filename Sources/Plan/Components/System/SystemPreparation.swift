@@ -9,7 +9,7 @@ import Values
 package enum SystemPreparation: Component {
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     var resources =
-      ProgramMount.resources(context) + bootProgram(context)
+      BinaryMount.resources(context) + bootScript(context)
       + names(context)
       + HostPackages.packages(context) + networkd(context)
     if context.isWorker, context.host.system.swap == .disable {
@@ -52,11 +52,11 @@ package enum SystemPreparation: Component {
   /// Removes the boot script of user data when an operator takes over an EKS worker.
   ///
   /// Otherwise the next boot would apply the spec of the user data again.
-  private static func bootProgram(_ context: HostContext) -> [Resource] {
+  private static func bootScript(_ context: HostContext) -> [Resource] {
     guard context.eks != nil, !context.isBoot else { return [] }
     return [
       .absence(
-        Absence(
+        AbsentFile(
           path: HostScript.bootScript,
           ours: "of user data: it would apply its old spec at the next boot",
           reason:

@@ -147,9 +147,9 @@ struct NodeDiagnosis: LinkDiagnosis {
   }
 
   private var networkState: String {
-    if !evidence.hasCNIFolder { return "\(probe.cniFolder) does not exist" }
-    if evidence.cniFiles.isEmpty { return "\(probe.cniFolder) is empty" }
-    return "\(probe.cniFolder) has \(evidence.cniFiles.joined(separator: ", "))"
+    if !evidence.hasCNIDirectory { return "\(probe.cniDirectory) does not exist" }
+    if evidence.cniFiles.isEmpty { return "\(probe.cniDirectory) is empty" }
+    return "\(probe.cniDirectory) has \(evidence.cniFiles.joined(separator: ", "))"
   }
 
   private func underPressure(_ condition: JoinEvidence.Condition) -> Failure? {

@@ -11,7 +11,7 @@ struct Drift: Sendable {
   /// The settings that were written after a service had started, by unit.
   private(set) var editedInputs: [String: [String]] = [:]
   /// The binaries that were replaced after a service had started, by unit.
-  private(set) var replacedPrograms: [String: String] = [:]
+  private(set) var replacedBinaries: [String: String] = [:]
   /// The name servers with which the DNS pods on the host have started.
   private(set) var dnsUpstreams: [IPAddress] = []
 
@@ -20,7 +20,7 @@ struct Drift: Sendable {
     case ("gone", 1): goneFiles += words
     case ("stopped", 1): stoppedUnits += words
     case ("edited", 2): editedInputs[words[0], default: []].append(words[1])
-    case ("replaced", 2): replacedPrograms[words[0]] = words[1]
+    case ("replaced", 2): replacedBinaries[words[0]] = words[1]
     case ("dns-upstream", 1): dnsUpstreams += words.compactMap(IPAddress.init)
     default: return
     }

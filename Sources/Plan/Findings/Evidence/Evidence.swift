@@ -8,7 +8,7 @@ package struct Evidence: Sendable {
   package let cluster: ClusterSpec
   /// In the order of the spec.
   package var hosts: [HostEvidence]
-  package var api = Answer<APIEvidence>.unasked
+  package var api = Response<APIEvidence>.unasked
   package var expiries: [Expiry] = []
   /// The digests of the state directory's public keys for tokens.
   package var tokenKeys: [Digest] = []
@@ -24,7 +24,7 @@ package struct Evidence: Sendable {
   /// The hosts on which the last `up` has failed; nil stands for the cluster as a whole.
   package var unrepaired: Set<String?> = []
   /// Traffic probes, which run only if nothing else is broken.
-  package var trials: [TrafficProbe] = []
+  package var probes: [TrafficProbe] = []
   /// The checks of `verify` that failed last.
   package var failedChecks: FailedChecks?
   /// Read only if a broken finding recommends `up`; nil if there is no plan.
@@ -58,7 +58,7 @@ package struct Evidence: Sendable {
   }
 }
 
-package enum Answer<Value: Sendable>: Sendable {
+package enum Response<Value: Sendable>: Sendable {
   case unasked
   case failed(Failure)
   case given(Value)

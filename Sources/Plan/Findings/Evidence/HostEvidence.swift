@@ -7,10 +7,10 @@ package import Values
 /// The evidence collected about one host.
 package struct HostEvidence: Sendable {
   package let spec: HostSpec
-  package var answer = Answer<HostSample>.unasked
-  package var member = Answer<MemberEvidence>.unasked
+  package var answer = Response<HostSample>.unasked
+  package var member = Response<MemberEvidence>.unasked
   /// Has a value if the host's API server is ready.
-  package var server = Answer<Void>.unasked
+  package var server = Response<Void>.unasked
   package var node: NodeEvidence?
   /// Whether its kube-proxy has written no rules since it started.
   package var lacksServiceRules = false
@@ -35,15 +35,15 @@ package struct HostEvidence: Sendable {
   package var name: String { spec.name }
   package var sample: HostSample? { answer.value }
   package var fault: Failure? { if case .failed(let failure) = answer { failure } else { nil } }
-  var etcd: Part { .service(program: "etcd", name) }
+  var etcd: Subsystem { .service(binary: "etcd", name) }
 
   /// Returns nil if the host does not answer, or should not have this component.
-  package func runs(_ program: String) -> Bool? {
-    sample?.units["\(program).service"].map { $0.state == "active" && $0.reply != .silent }
+  package func runs(_ binary: String) -> Bool? {
+    sample?.units["\(binary).service"].map { $0.state == "active" && $0.reply != .silent }
   }
 
   /// Whether any service of Kubernetes or etcd runs; a container runtime may serve others.
-  package var runsKubernetes: Bool { HostService.all().contains { runs($0.program) == true } }
+  package var runsKubernetes: Bool { HostService.all().contains { runs($0.binary) == true } }
 }
 
 /// The result of a preflight check that `up` runs before it changes a host.

@@ -13,12 +13,12 @@ extension HostSample {
   package static func script(for host: HostSpec, in cluster: ClusterSpec, limit: Duration) -> String
   {
     var units = cluster.services(on: host).map(\.unit)
-    var (folders, certificates, others) = ([String](), [String](), ["network", "installed"])
+    var (directories, certificates, others) = ([String](), [String](), ["network", "installed"])
     if host.roles.contains(.etcd) {
       units.append(EtcdSnapshots.service)
-      folders += ["/var/lib/etcd", HostSnapshot.folder]
+      directories += ["/var/lib/etcd", HostSnapshot.directory]
       certificates += ["peer", "server"].map { "/etc/etcd/pki/\($0).crt" }
-      others.append("etcd_files \(HostSnapshot.folder)")
+      others.append("etcd_files \(HostSnapshot.directory)")
     }
     if host.roles.contains(.controlPlane) {
       certificates += [
@@ -27,7 +27,7 @@ extension HostSample {
       others.append("token_key")
     }
     if host.roles.contains(.worker) {
-      folders += [
+      directories += [
         "kubelet", host.runtime.engine == .crio ? "containers" : host.runtime.engine.rawValue,
       ].map { "/var/lib/\($0)" }
       if cluster.manages(.podNetwork) {
@@ -41,7 +41,7 @@ extension HostSample {
     }
     let jobs =
       units.map { Shell.command(["service", $0]) } + others + [
-        Shell.command(["disks"] + folders + ["/var/log", "/run"])
+        Shell.command(["disks"] + directories + ["/var/log", "/run"])
       ]
     // Each job writes short, whole lines, so that they do not mix.
     return """

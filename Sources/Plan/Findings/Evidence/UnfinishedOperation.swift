@@ -18,7 +18,7 @@ package enum UnfinishedOperation: Sendable, Equatable {
   case reboot(command: String, pending: [String], booting: [String])
   case up(upgradingTo: String?)
   /// A run found a regression on `host` after changing it.
-  case stop(host: String, harms: [String])
+  case stop(host: String, regressions: [String])
 
   package var isRestore: Bool { if case .restore = self { true } else { false } }
   var stopsCluster: Bool { if case .restore(_, .stopped) = self { true } else { false } }
@@ -41,8 +41,8 @@ package enum UnfinishedOperation: Sendable, Equatable {
         + (pending.count > 5 ? " and \(pending.count - 5) more" : "")
     case .up(let release?): "the upgrade to \(release) is unfinished"
     case .up(nil): "a change of the cluster is unfinished"
-    case .stop(let host, let harms):
-      "the last run has stopped at \(host): \(harms.joined(separator: "; "))"
+    case .stop(let host, let regressions):
+      "the last run has stopped at \(host): \(regressions.joined(separator: "; "))"
     }
   }
 }

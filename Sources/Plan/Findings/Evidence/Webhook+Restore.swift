@@ -12,7 +12,7 @@ extension [APIEvidence.Webhook] {
   /// Names the webhooks that can keep a restored cluster from starting; nil if none can.
   ///
   /// Restored endpoints do not tell which of them still have a pod.
-  package func restoreObstacle(_ kind: Failure.Kind) -> Failure? {
+  package func restoreBlocker(_ kind: Failure.Kind) -> Failure? {
     let hooks: Self = filter { hook in
       hook.resources.contains { Self.written.contains(String($0.prefix { $0 != "/" })) }
     }

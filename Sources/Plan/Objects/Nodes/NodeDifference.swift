@@ -49,8 +49,8 @@ package struct NodeDifference: Sendable, Equatable {
 
     // An interrupted run left it cordoned. If somebody has uncordoned it since, the mark must not
     // make the next person's cordon look like Kubewright's.
-    let isCordoned = !staysCordoned && node.map(DrainMark.cordons) == true
-    let isMarked = !staysCordoned && node?["metadata"]?["annotations"]?[DrainMark.key] != nil
+    let isCordoned = !staysCordoned && node.map(DrainAnnotation.cordons) == true
+    let isMarked = !staysCordoned && node?["metadata"]?["annotations"]?[DrainAnnotation.key] != nil
     let drain = isCordoned ? ["uncordon"] : isMarked ? ["forget an interrupted drain"] : []
     let others =
       (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }
@@ -64,7 +64,7 @@ package struct NodeDifference: Sendable, Equatable {
     summary = (drain + others).joined(separator: "; ")
 
     var metadata: [String: JSONValue] = ["labels": .object(labels)]
-    if isMarked { annotations[DrainMark.key] = .null }
+    if isMarked { annotations[DrainAnnotation.key] = .null }
     if !annotations.isEmpty { metadata["annotations"] = .object(annotations) }
     metadata["resourceVersion"] = node?["metadata"]?["resourceVersion"]
     var spec = wanted["spec"]?.object ?? [:]

@@ -42,7 +42,7 @@ package struct NodePlanner: Sendable {
   package var isEmpty: Bool { cluster.hosts.isEmpty }
 
   /// The hosts of the spec that are not workers.
-  package var former: [String] {
+  package var previous: [String] {
     cluster.hosts.filter { !$0.roles.contains(.worker) }.map(\.name)
   }
 
@@ -72,7 +72,7 @@ package struct NodePlanner: Sendable {
       if let nodes, nodes[host.name] == nil { change.unregisteredHost = change.host }
       return change
     }
-      + former.filter { nodes?[$0] != nil || retiring.contains($0) }.map { name in
+      + previous.filter { nodes?[$0] != nil || retiring.contains($0) }.map { name in
         ObjectChange(
           action: .remove,
           name: "node/\(name)",

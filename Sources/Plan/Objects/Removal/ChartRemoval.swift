@@ -15,7 +15,7 @@ package struct ChartRemoval: Sendable {
     package let event: DeleteHooks.Event
     package let hooks: [Hook]
 
-    package var turn: ObjectChange.Turn { event == .before ? .hooksBefore : .hooksAfter }
+    package var turn: ObjectChange.Phase { event == .before ? .hooksBefore : .hooksAfter }
   }
 
   /// The removals of objects and of stored hooks, in their order.
@@ -34,7 +34,7 @@ package struct ChartRemoval: Sendable {
     _ unwanted: Orphans,
     besides wanted: [APIObject],
     _ releases: [Release],
-    _ handover: Handover
+    _ handover: OwnershipTransfer
   ) {
     let record: ChartRecord = handover.record
     removals = handover.sparing(unwanted)
@@ -103,7 +103,7 @@ package struct ChartRemoval: Sendable {
     of chart: ChartSpec,
     inUse: Set<String>,
     _ found: Orphans,
-    _ handover: Handover
+    _ handover: OwnershipTransfer
   ) {
     guard let (stored, secret, revised) = found.hooks[chart.release] else { return }
     let tool: ChartSpec.Manager? =

@@ -49,7 +49,7 @@ package enum PublishedAuthorities {
 
   /// Whether all other CAs were removed before; their API server would undo each further plan.
   static func haveReturned(in object: JSONValue, _ pki: PKIBundle) -> Bool {
-    Set(others(in: object, pki).values.joined()).isSubset(of: former(in: object))
+    Set(others(in: object, pki).values.joined()).isSubset(of: previous(in: object))
   }
 
   package static func patch(for object: JSONValue, _ pki: PKIBundle) -> JSONValue? {
@@ -57,7 +57,7 @@ package enum PublishedAuthorities {
     guard !found.isEmpty else { return nil }
     let data: [String: JSONValue] = fields.filter { found[$0.key] != nil }
       .mapValues { .string(pki.authority($0)) }
-    let all: Set<String> = Set(former(in: object)).union(found.values.joined())
+    let all: Set<String> = Set(previous(in: object)).union(found.values.joined())
     let annotations: JSONValue = .object([annotation: .string(all.sorted().joined())])
     return ["metadata": ["annotations": annotations], "data": .object(data)]
   }
@@ -78,7 +78,7 @@ package enum PublishedAuthorities {
     return found.filter { !$0.value.isEmpty }
   }
 
-  private static func former(in object: JSONValue) -> [String] {
+  private static func previous(in object: JSONValue) -> [String] {
     certificates(object["metadata"]?["annotations"]?[annotation]?.string)
   }
 

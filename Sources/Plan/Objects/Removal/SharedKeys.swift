@@ -19,12 +19,12 @@ package struct SharedKeys: Sendable {
   var users: [String]? = []
 
   private static let proxyBinding: String = "system:node-proxier"
-  package static let proxyPath: String = WorkerRights.bindingPath(proxyBinding)
+  package static let proxyPath: String = WorkerRBAC.bindingPath(proxyBinding)
   package static let proxyUser: String = "system:kube-proxy"
 
   /// Whether a change revokes the permissions of one of these keys.
   static func revokes(_ change: ObjectChange) -> Bool {
-    let names: [String] = [proxyBinding] + WorkerRights.daemons.map { "kubewright:\($0)" }
+    let names: [String] = [proxyBinding] + WorkerRBAC.daemons.map { "kubewright:\($0)" }
     return names.contains { change.name == "clusterrolebinding/\($0)" }
   }
 

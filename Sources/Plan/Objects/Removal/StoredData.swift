@@ -7,7 +7,7 @@ import Values
 
 /// Finds the volumes and Secrets that Kubernetes deletes together with other objects.
 ///
-/// It needs only what a deletion can affect. While that is unread, its functions throw a `Question`.
+/// It needs only what a deletion can affect. While that is unread, its functions throw a `Query`.
 package struct StoredData: Sendable {
   /// The objects of a core kind in one namespace, or in all.
   package struct List: Sendable, Hashable {
@@ -21,7 +21,7 @@ package struct StoredData: Sendable {
     case unreadable
   }
 
-  package enum Question: Error {
+  package enum Query: Error {
     case list(List)
     case owner(APIObject)
     /// All that `trace` needs for these deleted objects, so that no search restarts for each owner.
@@ -39,7 +39,7 @@ package struct StoredData: Sendable {
   package init() {}
 
   /// Returns the removals with their losses, and keeps the Secrets that a volume may need.
-  func addingLosses(to removals: [ObjectRemoval]) throws(Question) -> [ObjectRemoval] {
+  func addingLosses(to removals: [ObjectRemoval]) throws(Query) -> [ObjectRemoval] {
     var removals = removals
     func deleted() -> [APIObject] { removals.filter { $0.patch == nil }.compactMap(\.live) }
     let leaving = Set(
@@ -67,7 +67,7 @@ package struct StoredData: Sendable {
   }
 
   /// Returns what an update or a replacement destroys.
-  func losses(of pending: ObjectComparison.Pending) throws(Question) -> [Loss] {
+  func losses(of pending: ObjectComparison.Pending) throws(Query) -> [Loss] {
     let object = pending.object
     if pending.step == .replace { return try losses(replacing: object) }
     guard !pending.lostClaims.isEmpty else { return [] }
@@ -77,7 +77,7 @@ package struct StoredData: Sendable {
   }
 
   /// Returns the data that is deleted with the live version of a Job or a Pod.
-  func losses(replacing object: APIObject) throws(Question) -> [Loss] {
+  func losses(replacing object: APIObject) throws(Query) -> [Loss] {
     let place: JSONValue = ["metadata": ["namespace": .string(object.namespace ?? "default")]]
     return try dependents(of: [APIObject(object.content.merging(place), reason: "")])
       .map(\.loss)
@@ -87,7 +87,7 @@ package struct StoredData: Sendable {
   ///
   /// Controllers and users also create claims for a chart, so every claim in its namespace counts
   /// unless another chart created it.
-  private func volume(needing secret: APIObject, except leaving: Set<String>) throws(Question)
+  private func volume(needing secret: APIObject, except leaving: Set<String>) throws(Query)
     -> APIObject?
   {
     guard !secret.release.isEmpty else { return nil }
@@ -123,7 +123,7 @@ package struct StoredData: Sendable {
     return namespaces.flatMap { namespace in kinds.map { List(kind: $0, namespace: namespace) } }
   }
 
-  private func dependents(of deleted: [APIObject]) throws(Question) -> [Dependent] {
+  private func dependents(of deleted: [APIObject]) throws(Query) -> [Dependent] {
     guard let near = try? Self.lists(near: deleted).flatMap({ try objects(in: $0) }),
       let found = try? near.compactMap({ try trace($0, to: deleted) })
     else { throw .dependents(deleted) }
@@ -133,7 +133,7 @@ package struct StoredData: Sendable {
   /// Finds the object in `deleted` whose deletion cascades to `object`, which is deleted once it
   /// has no owner left.
   package func trace(_ object: APIObject, to deleted: [APIObject], seen: [String] = [])
-    throws(Question) -> Dependent?
+    throws(Query) -> Dependent?
   {
     guard !seen.contains(object.identity) else { return nil }
     let near: [APIObject] = deleted.filter {
@@ -166,7 +166,7 @@ package struct StoredData: Sendable {
     return found.first { $0.unread != nil } ?? found.last
   }
 
-  package func objects(in list: List) throws(Question) -> [APIObject] {
+  package func objects(in list: List) throws(Query) -> [APIObject] {
     guard let known = lists[list] else { throw .list(list) }
     return known
   }

@@ -23,7 +23,7 @@ package enum DefaultStorage {
     let names = marks.filter { $0.value.values.contains(.string("true")) }.keys.sorted()
     guard names.count > 1 else { return [] }
     return [
-      "several StorageClasses are the default (\(TerminalText.escape(ShortList.of(names)))), so "
+      "several StorageClasses are the default (\(TerminalText.escape(NameList.of(names)))), so "
         + "claims without a class may get the wrong one: keep \(key) on one, through the charts' "
         + "values or `addons.storage: none`"
     ]

@@ -26,7 +26,7 @@ extension EtcdPlan {
       case (nil, true):
         // A member on another host has newer data, also if that host is losing the role.
         let isStale = holders.contains { holder in found.members.contains { $0.isOn(holder) } }
-        throw EtcdRefusal.notMember(host.name, found.members, isStale: isStale)
+        throw EtcdPlanError.notMember(host.name, found.members, isStale: isStale)
       }
     }
     // etcd allows one learner at a time, so members that were added already start first.
@@ -54,20 +54,20 @@ extension EtcdPlan {
         member.peerURLs = [Etcd.peerURL(of: host)]
         members.append(member)
       } else {
-        let former = holders.first(where: member.isOn)
+        let previous = holders.first(where: member.isOn)
         let isEmpty = cluster.hosts.contains { member.isOn($0) && found.hasData[$0.name] != nil }
         var removal = Removal(id: member.id, name: member.name, reason: .unwanted)
         // A learner has no vote, and keeps others from joining.
-        if member.isLearner || isEmpty && former == nil {
+        if member.isLearner || isEmpty && previous == nil {
           removal.reason = .lostData
         } else if found.connected?.contains(member.id) == false,
-          !found.healthy.contains(former?.name ?? "")
+          !found.healthy.contains(previous?.name ?? "")
         {
           removal.reason = .silent
         }
-        if removal.reason == .unwanted, let former {
+        if removal.reason == .unwanted, let previous {
           // The host may have got another name in the same edit.
-          removal.name = former.name
+          removal.name = previous.name
           retiring.append(removal)
           members.append(member)
         } else {
@@ -120,7 +120,7 @@ extension EtcdPlan {
       return
     }
     let names: [String] = found.members.filter { !$0.isLearner }.map(\.name)
-    throw EtcdRefusal.noQuorum(
+    throw EtcdPlanError.noQuorum(
       of: names,
       healthy: healthy.filter { !learners.contains($0) },
       rescue

@@ -74,7 +74,7 @@ extension EtcdPlan {
 
   /// The remedy if a member does not start because another member's host has lost the role.
   package var advice: Remedy? {
-    missing.isEmpty ? nil : "if these hosts had members: \(EtcdRefusal.returning(missing))"
+    missing.isEmpty ? nil : "if these hosts had members: \(EtcdPlanError.returning(missing))"
   }
 
   /// Checks that the plan starts etcd on every host that joins, and repairs etcd for the hosts that
@@ -83,10 +83,10 @@ extension EtcdPlan {
   package func requireStart(in plan: ClusterPlan) throws {
     let repaired = plan.stages.filter { $0.stage <= .etcd }.flatMap(\.hosts).map(\.host)
     if let host = postponed.first, Set(repaired).isSubset(of: postponed) {
-      throw EtcdRefusal.cannotJoin(host, rescue)
+      throw EtcdPlanError.cannotJoin(host, rescue)
     }
     let started = plan.stages.filter { $0.stage == .etcd }.flatMap(\.hosts).map(\.host)
-    for host in joining where !started.contains(host) { throw EtcdRefusal.runsWithoutData(host) }
+    for host in joining where !started.contains(host) { throw EtcdPlanError.runsWithoutData(host) }
   }
 
   /// The changes as lines of a plan.

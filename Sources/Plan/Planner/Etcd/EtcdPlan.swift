@@ -59,7 +59,7 @@ package struct EtcdPlan: Sendable {
 
   /// Hosts with the role that the run leaves out; their members stay as they are.
   let absent: [String]
-  let rescue: EtcdRescue
+  let rescue: EtcdRecoverySources
   let isCorrupt: Bool
 
   var hosts: [HostSpec] { cluster.hosts(with: .etcd) }
@@ -68,7 +68,7 @@ package struct EtcdPlan: Sendable {
   package init(_ cluster: ClusterSpec, _ found: EtcdObservation) throws {
     (self.cluster, record, leader) = (cluster, found.record, found.leader)
     absent = found.outage.hosts(with: .etcd)
-    (rescue, isCorrupt) = (EtcdRescue(found), found.isCorrupt)
+    (rescue, isCorrupt) = (EtcdRecoverySources(found), found.isCorrupt)
     try requireOneCluster(found)
     let holders = cluster.hosts.filter { [all = found.holders] in all.contains($0.name) }
     try requireQuorum(among: holders.map(\.name), found)
@@ -110,7 +110,7 @@ package struct EtcdPlan: Sendable {
     record.initialClusters = record.initialClusters.filter { others.contains($0.key) }
     for host in hosts {
       record.initialClusters[host.name] =
-        found.record.initialClusters[host.name] ?? .founding(hosts)
+        found.record.initialClusters[host.name] ?? .bootstrapping(hosts)
     }
   }
 
@@ -124,18 +124,18 @@ package struct EtcdPlan: Sendable {
     guard !strays.isEmpty else { return }
     let hasQuorum =
       !found.healthy.isEmpty || Quorum(of: hosts.count).isReached(by: clusters.holders.count)
-    throw EtcdRefusal.twoClusters(clusters, strays: strays.keys.sorted(), hasQuorum: hasQuorum)
+    throw EtcdPlanError.twoClusters(clusters, strays: strays.keys.sorted(), hasQuorum: hasQuorum)
   }
 
   /// No member answers: the run starts those that have data, and the others wait.
   private mutating func repair(_ holders: [HostSpec], _ found: EtcdObservation) throws {
-    let former = holders.filter { !$0.roles.contains(.etcd) }.map(\.name)
-    if let host = former.first { throw EtcdRefusal.cannotLeave(host, former) }
+    let previous = holders.filter { !$0.roles.contains(.etcd) }.map(\.name)
+    if let host = previous.first { throw EtcdPlanError.cannotLeave(host, previous) }
     let names = holders.map(\.name)
     // Members find each other if one with a vote keeps its address.
     let voters = names.filter { record.learners?.contains($0) != true }
     for group in [voters, names] where group.count > 1 && found.moved.isSuperset(of: group) {
-      throw EtcdRefusal.allMoved(group)
+      throw EtcdPlanError.allMoved(group)
     }
     isUnknown = true
     postponed = hosts.map(\.name).filter { !(names + absent).contains($0) }
@@ -144,13 +144,15 @@ package struct EtcdPlan: Sendable {
     var needed: [String] = []
     for name in names {
       guard let initial = found.record.initialClusters[name] else { continue }
-      let founders = initial.members.map { String($0.prefix { $0 != "=" }) }
-      let lost = founders.filter { !hosts.map(\.name).contains($0) }
-      let canStart = Quorum(of: founders.count).isReached(by: founders.count - lost.count)
+      let initialMembers = initial.members.map { String($0.prefix { $0 != "=" }) }
+      let lost = initialMembers.filter { !hosts.map(\.name).contains($0) }
+      let canStart = Quorum(of: initialMembers.count).isReached(
+        by: initialMembers.count - lost.count
+      )
       guard canStart || initial.state == .existing else {
-        throw EtcdRefusal.lostFounders(lost, of: founders, on: name)
+        throw EtcdPlanError.lostInitialMembers(lost, of: initialMembers, on: name)
       }
-      needed += founders
+      needed += initialMembers
     }
     postponed.removeAll { needed.isEmpty || needed.contains($0) }
   }
@@ -160,11 +162,12 @@ extension EtcdObservation {
   /// Checks that an empty cluster would not replace an existing one.
   fileprivate func requireNoData(gone: [String]) throws {
     switch record.phase {
-    case .none, .founding: return
+    case .none, .bootstrapping: return
     // All hosts are new machines. But a reload deletes all signs of an adopted cluster, too.
     case .running where !isInstalled && gone.isEmpty && record.adoptedData == nil: return
-    case .running, .adopted: throw EtcdRefusal.noData(gone: gone, record, EtcdRescue(self))
-    case .restoring: throw EtcdRefusal.unfinishedRestore
+    case .running, .adopted:
+      throw EtcdPlanError.noData(gone: gone, record, EtcdRecoverySources(self))
+    case .restoring: throw EtcdPlanError.unfinishedRestore
     }
   }
 }

@@ -8,7 +8,7 @@ package import Values
 package enum EtcdPhase: String, Sendable, Codable {
   case none
   /// The initial members are chosen, and have not had quorum yet.
-  case founding
+  case bootstrapping = "founding"
   /// `adopt` has found data, and no run has looked at its members yet.
   case adopted
   case running
@@ -42,7 +42,7 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   }
 
   /// Whether there is data that an empty cluster must not replace.
-  package var isFormed: Bool { phase != .none && phase != .founding }
+  package var isFormed: Bool { phase != .none && phase != .bootstrapping }
 
   /// Whether a cluster with these credentials was created and never reset.
   package var mayStillRun: Bool { isFormed || isAbandoned == true }
@@ -50,7 +50,7 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   package enum Event: Sendable {
     /// These hosts bootstrap an empty cluster for the Kubernetes cluster of this name.
     case found([HostSpec], name: String)
-    case adopt(folders: [String: String]?)
+    case adopt(directories: [String: String]?)
     /// A run has read which cluster the hosts have.
     case identify(EtcdIdentity)
     /// The members have had quorum.
@@ -68,27 +68,27 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     switch event {
     case .found(let hosts, let name):
       let replaced = Set(
-        identity.replaced + [phase == .founding ? nil : identity.id].compactMap(\.self)
+        identity.replaced + [phase == .bootstrapping ? nil : identity.id].compactMap(\.self)
       )
       // With the same token, the same hosts would get the ID of the previous cluster.
       let token = replaced.isEmpty ? nil : "\(name)-\(Digest(of: replaced.sorted().joined()).short)"
       let id = EtcdIdentity.id(of: hosts.map(Etcd.peerURL), token: token ?? name)
-      next = Self(.founding)
+      next = Self(.bootstrapping)
       next.identity = EtcdIdentity(id: id, replaced: replaced)
-      var initial = EtcdInitialCluster.founding(hosts, token: token)
+      var initial = EtcdInitialCluster.bootstrapping(hosts, token: token)
       initial.isGuarded = true
       for host in hosts { next.initialClusters[host.name] = initial }
-    case .adopt(let folders):
-      next = Self(.adopted, adoptedData: folders)
+    case .adopt(let directories):
+      next = Self(.adopted, adoptedData: directories)
     case .identify(let found):
       (next.identity, next.isAbandoned) = (found, nil)
-      next.phase = [.none: .founding, .adopted: .running][phase] ?? phase
+      next.phase = [.none: .bootstrapping, .adopted: .running][phase] ?? phase
     case .serve:
       next.phase = .running
-    case .restore(let seed, let token, let former):
+    case .restore(let seed, let token, let previous):
       let id = EtcdIdentity.id(of: [Etcd.peerURL(of: seed)], token: token)
       next = Self(.restoring, initialClusters: [seed.name: .restored(on: seed)])
-      next.identity = EtcdIdentity(id: id, replaced: former)
+      next.identity = EtcdIdentity(id: id, replaced: previous)
     case .reset(let hosts, let all, let elsewhere) where isFormed:
       next.initialClusters = initialClusters.filter { !all && !hosts.contains($0.key) }
       if all || phase != .adopted && next.initialClusters.isEmpty { next.phase = .none }

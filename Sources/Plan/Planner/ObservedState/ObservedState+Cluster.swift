@@ -72,7 +72,7 @@ extension ObservedState {
 
   /// The hosts and nodes that leave the cluster.
   package struct Leaving: Sendable {
-    package var departures: [Departure]
+    package var departures: [HostRemoval]
     /// The nodes of previous hosts whose machines are gone.
     package var lostNodes: [String]
     /// The hosts that have left the spec, and that no step can take out of the cluster.
@@ -80,7 +80,8 @@ extension ObservedState {
     /// Whether there may be more leaving hosts or nodes, because the API does not answer.
     package var isPartial: Bool
 
-    package init(departures: [Departure] = [], lostNodes: [String] = [], isPartial: Bool = false) {
+    package init(departures: [HostRemoval] = [], lostNodes: [String] = [], isPartial: Bool = false)
+    {
       (self.departures, self.lostNodes, self.isPartial) = (departures, lostNodes, isPartial)
     }
   }
@@ -89,7 +90,7 @@ extension ObservedState {
   package struct Moves: Sendable {
     package var nodes: [RunningCluster.Node]?
     /// Why no node can be drained in this run.
-    package var obstacle: Drain.Obstacle?
+    package var blocker: Drain.Blocker?
     /// The volumes that only the leaving nodes can serve.
     package var strandedVolumes: [Loss]?
     /// How many pods a drain would move, by node name.
@@ -97,11 +98,11 @@ extension ObservedState {
 
     package init(
       nodes: [RunningCluster.Node]? = nil,
-      obstacle: Drain.Obstacle? = nil,
+      blocker: Drain.Blocker? = nil,
       strandedVolumes: [Loss]? = nil,
       pods: [String: Int]? = nil
     ) {
-      (self.nodes, self.obstacle, self.strandedVolumes) = (nodes, obstacle, strandedVolumes)
+      (self.nodes, self.blocker, self.strandedVolumes) = (nodes, blocker, strandedVolumes)
       self.pods = pods
     }
   }
@@ -115,8 +116,8 @@ extension ObservedState {
   package var objects: [Stage: [ObjectChange]] { comparison?.changes ?? [:] }
   package var skippedObjects: [Failure] { comparison?.skipped ?? [] }
   package var bringsNetwork: Bool { comparison?.bringsNetwork == true }
-  package var departures: [Departure] { leaving?.departures ?? [] }
+  package var departures: [HostRemoval] { leaving?.departures ?? [] }
   package var lostNodes: [String] { leaving?.lostNodes ?? [] }
   package var nodes: [RunningCluster.Node]? { moves?.nodes }
-  package var drainObstacle: Drain.Obstacle? { moves?.obstacle }
+  package var drainBlocker: Drain.Blocker? { moves?.blocker }
 }

@@ -19,7 +19,7 @@ extension ObservedState {
     /// The facts of hosts that a reset leaves alone but whose names it found on other machines.
     package var originals: [String: HostFacts]
     /// The addresses that hosts had before this run, if the spec has others.
-    package var formerAddresses: [String: IPAddress]
+    package var previousAddresses: [String: IPAddress]
     /// Why the EC2 instance of a host is unknown.
     package var instanceProblems: [String: String]
 
@@ -29,12 +29,12 @@ extension ObservedState {
       skipped: [String: Failure] = [:],
       recordedFacts: [String: HostFacts] = [:],
       originals: [String: HostFacts] = [:],
-      formerAddresses: [String: IPAddress] = [:],
+      previousAddresses: [String: IPAddress] = [:],
       instanceProblems: [String: String] = [:]
     ) {
       (self.facts, self.manifests, self.skipped) = (facts, manifests, skipped)
       (self.recordedFacts, self.originals) = (recordedFacts, originals)
-      (self.formerAddresses, self.instanceProblems) = (formerAddresses, instanceProblems)
+      (self.previousAddresses, self.instanceProblems) = (previousAddresses, instanceProblems)
     }
   }
 
@@ -42,7 +42,7 @@ extension ObservedState {
   package var manifests: [String: [ManifestEntry]] { machines?.manifests ?? [:] }
   package var skipped: [String: Failure] { machines?.skipped ?? [:] }
   package var recordedFacts: [String: HostFacts] { machines?.recordedFacts ?? [:] }
-  package var formerAddresses: [String: IPAddress] { machines?.formerAddresses ?? [:] }
+  package var previousAddresses: [String: IPAddress] { machines?.previousAddresses ?? [:] }
 
   /// Returns the observed state with these facts, and with the rest of what the probes have found.
   package func with(facts: [String: HostFacts]) -> Self {
@@ -76,7 +76,7 @@ extension ObservedState {
 
   /// Returns the guard with which scripts verify that a host is still the observed machine.
   package func hostGuard(for host: String) -> HostGuard {
-    let departure: Departure? = departures.first { $0.host.name == host }
+    let departure: HostRemoval? = departures.first { $0.host.name == host }
     let spec: HostSpec? = departure?.host ?? cluster.hosts.first { $0.name == host }
     let found: HostFacts? = facts[host] ?? departure?.facts
     var machine: HostGuard.Machine = hasIdentities ? .named(host) : .any

@@ -5,7 +5,7 @@ package import Values
 extension ObservedState {
   /// The records of earlier runs; the defaults are those of a new state directory.
   package struct Record: Sendable {
-    package var folder: String
+    package var directory: String
     /// Whether the cluster needs credentials that the state directory does not have.
     package var lacksKeys: Bool
     /// The version of the shared state in the state directory.
@@ -27,7 +27,7 @@ extension ObservedState {
     package var recovery: RecoveryPhase?
 
     package init(
-      folder: String,
+      directory: String,
       lacksKeys: Bool = false,
       sharedVersion: Int = 0,
       etcd: EtcdRecord = EtcdRecord(),
@@ -40,7 +40,7 @@ extension ObservedState {
       restore: RestoreRecord? = nil,
       recovery: RecoveryPhase? = nil
     ) {
-      (self.folder, self.lacksKeys, self.sharedVersion) = (folder, lacksKeys, sharedVersion)
+      (self.directory, self.lacksKeys, self.sharedVersion) = (directory, lacksKeys, sharedVersion)
       (self.etcd, self.owner, self.machines) = (etcd, owner, machines)
       (self.changedWorkers, self.baselines) = (changedWorkers, baselines)
       (self.uncheckedServices, self.reboot, self.restore) = (uncheckedServices, reboot, restore)
@@ -48,7 +48,7 @@ extension ObservedState {
     }
   }
 
-  package var stateFolder: String { record.folder }
+  package var stateDirectory: String { record.directory }
   package var lacksKeys: Bool { record.lacksKeys }
   package var sharedVersion: Int { record.sharedVersion }
   /// The etcd record, as `etcd` updates it once etcd is planned.

@@ -31,23 +31,23 @@ extension ObservedState {
     }
   }
 
-  package var cluster: ClusterSpec { course.cluster }
-  package var route: [ClusterSpec] { course.route }
-  package var etcd: EtcdPlan? { course.etcd }
-  package var later: [LaterUpgrade] { course.later }
-  package var nextBinaries: [String: [Binary]] { course.nextBinaries }
+  package var cluster: ClusterSpec { upgradePath.cluster }
+  package var route: [ClusterSpec] { upgradePath.route }
+  package var etcd: EtcdPlan? { upgradePath.etcd }
+  package var later: [LaterUpgrade] { upgradePath.later }
+  package var nextBinaries: [String: [Binary]] { upgradePath.nextBinaries }
 
   /// Returns the observed state for the next spec on the upgrade path, if there is one.
   package func advanced() -> Self {
     guard !route.isEmpty else { return self }
-    var rest: UpgradePath = course
+    var rest: UpgradePath = upgradePath
     rest.cluster = rest.route.removeFirst()
     return with(rest)
   }
 
   /// Returns the observed state with one more later upgrade, whose own observed state is `next`.
   package func followed(by next: ObservedState, objects: [ObjectChange]) -> Self {
-    var (longer, upgrade) = (course, LaterUpgrade(next))
+    var (longer, upgrade) = (upgradePath, LaterUpgrade(next))
     upgrade.objects = objects
     if later.isEmpty { longer.nextBinaries = next.newBinaries }
     longer.later.append(upgrade)
@@ -71,9 +71,9 @@ extension Planner {
     guard let running = observedState.running else { return observedState }
     let releases: [KubernetesVersion] = (stops(observedState).compactMap(\.begun) + patches)
       .sorted()
-    var course: ObservedState.UpgradePath = observedState.course
-    course.route = running.steps(to: observedState.cluster, through: releases)
-    let routed: ObservedState = postponingDefaultEtcd(observedState.with(course))
+    var upgradePath: ObservedState.UpgradePath = observedState.upgradePath
+    upgradePath.route = running.steps(to: observedState.cluster, through: releases)
+    let routed: ObservedState = postponingDefaultEtcd(observedState.with(upgradePath))
     try PreflightCheck.check(.route, of: routed, for: intent)
     return routed
   }
@@ -84,10 +84,10 @@ extension Planner {
   package static func planningEtcd(_ observedState: ObservedState, members: EtcdObservation) throws
     -> ObservedState
   {
-    var (found, course) = (members, observedState.course)
+    var (found, upgradePath) = (members, observedState.upgradePath)
     found.outage = observedState.outage
-    course.etcd = try EtcdPlan(course.route.first ?? observedState.cluster, found)
-    return observedState.with(found).with(course)
+    upgradePath.etcd = try EtcdPlan(upgradePath.route.first ?? observedState.cluster, found)
+    return observedState.with(found).with(upgradePath)
   }
 
   /// An interrupted upgrade ends with the release that it began with.
@@ -107,16 +107,16 @@ extension Planner {
   static func postponingDefaultEtcd(_ observedState: ObservedState) -> ObservedState {
     let cluster: ClusterSpec = observedState.cluster
     let releases: Set<KubernetesVersion> = Set((observedState.running?.etcd ?? [:]).values)
-    let former: [KubernetesVersion] = Catalog.standard
-      .formerValues(.etcdVersion, at: cluster.kubernetes.version.minor)
+    let previous: [KubernetesVersion] = Catalog.standard
+      .previousValues(.etcdVersion, at: cluster.kubernetes.version.minor)
       .compactMap { KubernetesVersion($0) }
     guard !observedState.outage.isEmpty, cluster.etcd.version == nil,
       observedState.route.count == 1,
-      releases.count == 1, let kept = releases.first, former.contains(kept)
+      releases.count == 1, let kept = releases.first, previous.contains(kept)
     else { return observedState }
-    var course: ObservedState.UpgradePath = observedState.course
-    course.route[0].etcd.version = kept
-    return observedState.with(course).adding(warnings: [
+    var upgradePath: ObservedState.UpgradePath = observedState.upgradePath
+    upgradePath.route[0].etcd.version = kept
+    return observedState.with(upgradePath).adding(warnings: [
       "etcd stays at \(kept); `up` installs \(Etcd.version(for: cluster)) once all servers answer"
     ])
   }

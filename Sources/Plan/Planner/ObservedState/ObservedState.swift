@@ -21,7 +21,7 @@ package struct ObservedState: Sendable {
   package private(set) var eksCluster: EKSCluster?
   package private(set) var servers: Servers?
   package private(set) var members: EtcdObservation?
-  package private(set) var course: UpgradePath
+  package private(set) var upgradePath: UpgradePath
   package private(set) var subnets: Subnets?
   package private(set) var resources: [HostState]?
   package private(set) var comparison: Comparison?
@@ -35,17 +35,17 @@ package struct ObservedState: Sendable {
 
   package init(_ cluster: ClusterSpec, record: Record) {
     self.record = record
-    course = UpgradePath(cluster: cluster, route: [cluster])
+    upgradePath = UpgradePath(cluster: cluster, route: [cluster])
   }
 
-  package func with(_ cluster: ClusterSpec) -> Self { with(\.course.cluster, cluster) }
+  package func with(_ cluster: ClusterSpec) -> Self { with(\.upgradePath.cluster, cluster) }
   package func with(_ record: Record) -> Self { with(\.record, record) }
   package func with(_ machines: Machines) -> Self { with(\.machines, machines) }
   package func with(_ keys: Keys?) -> Self { with(\.keys, keys) }
   package func with(_ eksCluster: EKSCluster) -> Self { with(\.eksCluster, eksCluster) }
   package func with(_ servers: Servers) -> Self { with(\.servers, servers) }
   package func with(_ members: EtcdObservation) -> Self { with(\.members, members) }
-  package func with(_ course: UpgradePath) -> Self { with(\.course, course) }
+  package func with(_ upgradePath: UpgradePath) -> Self { with(\.upgradePath, upgradePath) }
   package func with(_ subnets: Subnets) -> Self { with(\.subnets, subnets) }
   package func with(_ comparison: Comparison) -> Self { with(\.comparison, comparison) }
   package func with(_ leaving: Leaving) -> Self { with(\.leaving, leaving) }

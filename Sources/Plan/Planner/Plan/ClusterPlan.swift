@@ -177,7 +177,7 @@ package struct LaterUpgrade: Sendable, Equatable, Encodable {
   /// The hosts that are drained before they change.
   package var drained: [String] = []
   /// Why the pods of other hosts stay, by host name.
-  package var staying: [String: Drain.Obstacle] = [:]
+  package var staying: [String: Drain.Blocker] = [:]
 }
 
 extension LaterUpgrade {

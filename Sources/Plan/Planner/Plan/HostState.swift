@@ -129,9 +129,9 @@ extension HostState {
       let wanted = ResourceManagers(config: config.bytes, unit: unit.bytes)
     else { return }
     if let config = contents(of: config.path), let unit = contents(of: unit.path),
-      let former = ResourceManagers(config: config.old, unit: unit.old)
+      let previous = ResourceManagers(config: config.old, unit: unit.old)
     {
-      guard former != wanted else { return }
+      guard previous != wanted else { return }
     } else {
       // The settings of an adopted kubelet may be in any file.
       guard observed[Planner.kubeletUnit]?.exists == true,
@@ -152,8 +152,8 @@ extension HostState {
     // Flags may win over an adopted kubelet's file, and `podsPerCore` may lower the API's number.
     let own: [UInt8]? =
       manifest.contains { $0.id == config.id } ? observed[config.id]?.content : nil
-    let former: Int = max(running ?? 0, Kubelet.podLimit(in: own ?? config.bytes))
-    changes[first].changesPodLimit = former != Kubelet.podLimit(in: config.bytes)
+    let previous: Int = max(running ?? 0, Kubelet.podLimit(in: own ?? config.bytes))
+    changes[first].changesPodLimit = previous != Kubelet.podLimit(in: config.bytes)
   }
 
   /// Whether an API server runs on the host, as a service or still as a static pod of kubeadm.

@@ -28,14 +28,14 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var identity = ""
   /// The release whose steps make the change: `NAMESPACE/NAME`.
   package var chart: String?
-  package var turn = Turn.objects
+  package var turn = Phase.objects
   /// Whether the run waits for the rollout of its chart.
   package var isAwaited = true
   /// Whether the change belongs to the removals at the end, whose successors must run first.
   package var followsRollouts: Bool = false
 
   /// When a change is made; those of a chart follow the order of the cases.
-  package enum Turn: Sendable, Comparable, CaseIterable {
+  package enum Phase: Sendable, Comparable, CaseIterable {
     /// The installation or upgrade itself.
     case release
     case definitions

@@ -95,8 +95,8 @@ package enum PlanText {
 
   /// The title with the summary, the hosts that are left out, and the warnings.
   static func heading(_ plan: ClusterPlan) -> [String] {
-    let former = plan.former.map { "\($0) -> " } ?? ""
-    let title = "Plan for \(plan.cluster) (\(former)\(plan.version))"
+    let previous = plan.former.map { "\($0) -> " } ?? ""
+    let title = "Plan for \(plan.cluster) (\(previous)\(plan.version))"
     let meaning: [String] = plan.meaning.map { "  \($0)" }
     return [[title] + meaning, skipped(plan), warnings(plan)]
       .filter { !$0.isEmpty }.flatMap { $0 + [""] }

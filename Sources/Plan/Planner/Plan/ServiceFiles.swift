@@ -84,10 +84,10 @@ struct ServiceFiles {
     // Pods need their sandbox until the drain.
     for id in ids where id.kind == UnpackedArchive.kind { removals[id] = .notBefore(.workers) }
     guard !files.isEmpty else { return }
-    let present = FileReaders(desired.map(\.resource))
-    let former = FileReaders(desired.map(\.resource), former: observed)
+    let present = FileConsumers(desired.map(\.resource))
+    let previous = FileConsumers(desired.map(\.resource), previous: observed)
     for (_, stage, unit) in services {
-      for file in former.files(among: files, readBy: unit) { removals[file] = .notBefore(stage) }
+      for file in previous.files(among: files, readBy: unit) { removals[file] = .notBefore(stage) }
     }
     // Pulls need the previous settings until the node has the new ones.
     for file in files where RegistryFiles.includes(file.name) {
@@ -104,11 +104,11 @@ struct ServiceFiles {
     for file in files where removals[file] == nil && !Self.isForFirstStage(file.name) {
       removals[file] = .notBefore(last)
     }
-    for folder in ids where folder.kind == Directory.kind {
-      guard removals.keys.contains(where: { $0.name.hasPrefix(folder.name + "/") }) else {
+    for directory in ids where directory.kind == Directory.kind {
+      guard removals.keys.contains(where: { $0.name.hasPrefix(directory.name + "/") }) else {
         continue
       }
-      removals[folder] = .notBefore(last)
+      removals[directory] = .notBefore(last)
     }
   }
 

@@ -37,7 +37,7 @@ package enum JoinScope {
       return rest
     }
     var cluster: ClusterSpec = observedState.cluster
-    cluster.upgrade.between = BetweenSpec()
+    cluster.upgrade.between = RolloutChecksSpec()
     return observedState.with(cluster).with(hosts: hosts)
   }
 
@@ -46,7 +46,7 @@ package enum JoinScope {
     -> [Stage: [ObjectChange]]
   {
     let kept: [Stage: [ObjectChange]] = objects.mapValues { $0.filter { $0.action != .remove } }
-    let bindings: [String] = WorkerRights.bindingNames.map { "clusterrolebinding/\($0)" }
+    let bindings: [String] = WorkerRBAC.bindingNames.map { "clusterrolebinding/\($0)" }
     return [
       .objects: kept[.objects, default: []].filter {
         bindings.contains($0.name) || $0.name.hasPrefix("runtimeclass")

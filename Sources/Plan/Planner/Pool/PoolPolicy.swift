@@ -8,7 +8,7 @@ package import Values
 /// Callers contact only the machines that the policy names over SSH, and then request the plan.
 package struct PoolPolicy: Sendable {
   /// The result of an SSH login at the announced address with the announced host key.
-  package enum Answer: Sendable, Equatable {
+  package enum Response: Sendable, Equatable {
     case confirmed(isInstalled: Bool)
     case failed(String)
   }
@@ -95,7 +95,7 @@ package struct PoolPolicy: Sendable {
 
   /// `answers` are those of the machines without a `refusal`, the oldest announcement first.
   package func plan(
-    answers: [(machine: Announcement, answer: Answer)],
+    answers: [(machine: Announcement, answer: Response)],
     unreachable: Set<String>,
     withVolumes: Set<String>
   ) -> PoolPlan {

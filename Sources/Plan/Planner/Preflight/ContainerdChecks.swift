@@ -42,7 +42,7 @@ package enum ContainerdChecks {
   static func faults(of host: HostSpec, in cluster: ClusterSpec, facts: HostFacts) -> [Failure] {
     let minor = cluster.kubernetes.version.minor
     guard let release = Containerd.release(on: host, in: cluster, facts: facts) else { return [] }
-    let isProjects = ProjectContainerd.isUsed(on: host)
+    let isProjects = UpstreamContainerd.isUsed(on: host)
     let whose =
       isProjects ? "the project's" : facts.containerdVersion == nil ? "its distribution's" : "its"
     func fault(_ what: String, why: String? = nil, remedy: String) -> [Failure] {
@@ -75,7 +75,7 @@ package enum ContainerdChecks {
   static func sourceFaults(_ observedState: ObservedState) -> [Failure] {
     observedState.hosts.compactMap { host in
       guard let facts = observedState.facts[host.host], observedState.workers.contains(host.host),
-        let change = host.changes.first(where: { $0.id == ProjectContainerd.daemon })
+        let change = host.changes.first(where: { $0.id == UpstreamContainerd.daemon })
       else { return nil }
       func fault(_ what: String, why: String, remedy: String) -> Failure {
         Failure(.preflight, host: host.host, what, why: why, remedy: remedy)
@@ -131,7 +131,7 @@ package enum ContainerdChecks {
   /// Returns a warning if workers need their distribution's containerd, and it has none.
   package static func missingWarning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
     let hosts = cluster.hosts(with: .worker).filter { host in
-      host.runtime.engine == .containerd && !ProjectContainerd.isUsed(on: host)
+      host.runtime.engine == .containerd && !UpstreamContainerd.isUsed(on: host)
         && facts[host.name].map(lacksPackage) == true
     }.map(\.name)
     guard !hosts.isEmpty else { return nil }

@@ -54,12 +54,12 @@ package enum EndpointStatus: Sendable, Equatable {
 
 extension ObservedState {
   /// Refuses an endpoint at an address that its host has given up.
-  var formerEndpointFaults: [Failure] {
+  var previousEndpointBlockers: [Failure] {
     guard let endpoint = cluster.controlPlane.endpoint, let address = IPAddress(endpoint.host),
       address != cluster.controlPlane.virtualIP,
       !facts.values.contains(where: { $0.addresses.contains(address) })
     else { return [] }
-    return cluster.hosts(with: .controlPlane).filter { formerAddresses[$0.name] == address }.map {
+    return cluster.hosts(with: .controlPlane).filter { previousAddresses[$0.name] == address }.map {
       Failure(
         .preflight,
         "controlPlane.endpoint \(endpoint) is the previous address of \($0.name)",

@@ -14,7 +14,7 @@ package struct HandlerFiles {
     for host in hosts {
       for item in host.desired {
         switch item.resource {
-        case .program(let program): check(program, on: host)
+        case .requiredBinary(let binary): check(binary, on: host)
         case .unpacked(let archive): check(archive, on: host)
         default: continue
         }
@@ -22,22 +22,22 @@ package struct HandlerFiles {
     }
   }
 
-  private mutating func check(_ program: RequiredProgram, on host: HostState) {
+  private mutating func check(_ binary: RequiredBinary, on host: HostState) {
     func changes(_ kind: String, _ name: String) -> Bool {
       host.changes.contains { $0.id == ResourceID(kind: kind, name: name) }
     }
-    guard host.observed[program.id]?.exists == false,
-      !program.packages.contains(where: { changes(Package.kind, $0) })
+    guard host.observed[binary.id]?.exists == false,
+      !binary.packages.contains(where: { changes(Package.kind, $0) })
     else { return }
-    let what = "has no binary \(program.path)" + (program.path.hasPrefix("/") ? "" : " in PATH")
+    let what = "has no binary \(binary.path)" + (binary.path.hasPrefix("/") ? "" : " in PATH")
     let remedy =
-      program.path == Handlers.clearContainersRuntime
+      binary.path == Handlers.clearContainersRuntime
       ? "Clear Containers is discontinued, and Kubewright knows no repository for it: use the type "
         + "kata with a current Kubernetes, also on CentOS 7; or name packages from your own "
         + "repository in the handler"
       : "install it on the host, correct the handler's runtime, or remove the handler"
-    if changes(File.kind, program.configuration) {
-      faults.append(Failure(.preflight, host: host.host, what, why: program.reason, remedy: remedy))
+    if changes(File.kind, binary.configuration) {
+      faults.append(Failure(.preflight, host: host.host, what, why: binary.reason, remedy: remedy))
     } else {
       warnings.append("\(host.host) \(what), so the pods of a handler cannot start: \(remedy)")
     }
@@ -59,7 +59,7 @@ package struct HandlerFiles {
       Failure(
         .preflight,
         host: host.host,
-        "\(archive.folder) exists, and Kubewright did not create it",
+        "\(archive.directory) exists, and Kubewright did not create it",
         why: "Kubewright installs this handler there",
         remedy: "name the shim in that directory as the handler's runtime, or remove the directory"
       )

@@ -46,7 +46,7 @@ struct HostConflicts {
   private(set) var faults: [Failure] = []
   private(set) var warnings: [String] = []
   /// The conflicts on hosts that are part of the cluster.
-  private(set) var standing: [HostObstacle] = []
+  private(set) var standing: [HostPreflightFailure] = []
 
   init(cluster: ClusterSpec, facts: [String: HostFacts]) {
     let hosts = cluster.hosts.compactMap { host in
@@ -77,7 +77,10 @@ struct HostConflicts {
         )
         if !host.isNew {
           standing.append(
-            HostObstacle(kind: conflict.severity == .fatal ? .breaking : .doubt, failure: failure)
+            HostPreflightFailure(
+              kind: conflict.severity == .fatal ? .breaking : .doubt,
+              failure: failure
+            )
           )
         }
         if conflict.severity == .fatal, host.isNew {

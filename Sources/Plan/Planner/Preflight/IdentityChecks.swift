@@ -34,10 +34,10 @@ package enum IdentityChecks {
     -> [String]
   {
     observedState.cluster.hosts.compactMap { host in
-      guard let address = observedState.formerAddresses[host.name],
+      guard let address = observedState.previousAddresses[host.name],
         let now = observedState.facts[host.name],
-        let former = recorded[host.name], now.manifestCluster != nil, !host.losesDisk(by: now),
-        now.machineID != former.machineID
+        let previous = recorded[host.name], now.manifestCluster != nil, !host.losesDisk(by: now),
+        now.machineID != previous.machineID
       else { return nil }
       return "\(host.name) is a clone of the machine at \(address): shut that machine down "
         + "permanently, or both will run its pods and services"

@@ -18,7 +18,7 @@ package enum KeyChecks {
     else { return [] }
     let isShared = facts.values.contains { $0.sharedState != nil }
     let what =
-      "already belongs to \(name), but the keys of that cluster are not in \(observedState.stateFolder)/pki"
+      "already belongs to \(name), but the keys of that cluster are not in \(observedState.stateDirectory)/pki"
     let why: String? = isShared ? "the control planes have shared state" : nil
     return [Failure(.state, host: host.name, what, why: why, remedy: MissingKeys.remedy)]
   }
@@ -31,7 +31,7 @@ package enum KeyChecks {
           && $0.sharedState ?? 0 > observedState.sharedVersion
       }
     guard isOutdated else { return [] }
-    return [observedState.sharedVersion == 0 ? neverPulled : outdated(observedState.stateFolder)]
+    return [observedState.sharedVersion == 0 ? neverPulled : outdated(observedState.stateDirectory)]
   }
 
   private static let neverPulled = Failure(
@@ -43,10 +43,10 @@ package enum KeyChecks {
   )
 
   /// The error for a state directory that lacks changes that other operators have shared.
-  package static func outdated(_ folder: String) -> Failure {
+  package static func outdated(_ directory: String) -> Failure {
     Failure(
       .state,
-      "the keys and records on the hosts are newer than those in \(folder)",
+      "the keys and records on the hosts are newer than those in \(directory)",
       why: "somebody else has changed the cluster",
       remedy: "run `kubewright state pull`"
     )
@@ -114,7 +114,7 @@ package enum KeyChecks {
     guard cluster.secretsEncryption.provider != .identity else { return nil }
     let running = cluster.hosts.map(\.name).filter { host in
       facts[host]?.manifestCluster == cluster.name
-        && facts[host]?.listening.contains { $0.program == APIServer.name } == true
+        && facts[host]?.listening.contains { $0.binary == APIServer.name } == true
     }
     guard Set(running + cluster.hosts(with: .controlPlane).map(\.name)).count > 1,
       let host = running.first(where: { isKeyNew || facts[$0]?.lacksSecretsKey == true })
@@ -157,7 +157,7 @@ package enum KeyChecks {
   private static func unlessMissed(_ remedy: String) -> Remedy {
     """
     \(remedy)
-      if the host was offline while you replaced the key, \(.restoreFormerRoles) and apply \
+      if the host was offline while you replaced the key, \(.restorePreviousRoles) and apply \
     that
       or move this state directory aside, and get the keys:
       \(MissingKeys.remedy)

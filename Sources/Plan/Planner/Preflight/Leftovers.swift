@@ -67,13 +67,13 @@ struct Leftovers {
 
   private var dropIns: Conflict? {
     // The host's own containerd may be started with any command line.
-    let folders = cluster.services(on: host.spec)
-      .filter { $0.program != Containerd.name || ProjectContainerd.isUsed(on: host.spec) }
+    let directories = cluster.services(on: host.spec)
+      .filter { $0.binary != Containerd.name || UpstreamContainerd.isUsed(on: host.spec) }
       .map { "\($0.unit).d" }
     // Kubewright overrides the file of kubeadm's package.
     let paths = host.setup.dropIns.filter { path in
       !Probe.kubeadmSettings.contains(path)
-        && path.split(separator: "/").contains { folders.contains(String($0)) }
+        && path.split(separator: "/").contains { directories.contains(String($0)) }
     }
     guard !paths.isEmpty else { return nil }
     return Conflict(

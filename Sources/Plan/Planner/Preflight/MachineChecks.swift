@@ -14,7 +14,7 @@ package enum MachineChecks {
     let (cluster, facts) = (observedState.cluster, observedState.facts)
     let ofHosts: [String] =
       [
-        PodNetworkObstacle.warning, ContainerdChecks.missingWarning,
+        PodNetworkBlocker.warning, ContainerdChecks.missingWarning,
         ContainerdChecks.untestedWarning,
         PackageChecks.kernelWarning,
       ].compactMap { $0(cluster, facts) } + HostConflicts(cluster: cluster, facts: facts).warnings
@@ -146,8 +146,8 @@ package enum MachineChecks {
         Failure(
           .preflight,
           host: host.name,
-          "port \(holder.port) (\(service.program)) is in use",
-          why: holder.program.isEmpty ? nil : "by \(holder.program)",
+          "port \(holder.port) (\(service.binary)) is in use",
+          why: holder.binary.isEmpty ? nil : "by \(holder.binary)",
           remedy: "stop the process that uses the port"
         )
       }

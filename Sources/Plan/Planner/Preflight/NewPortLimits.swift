@@ -15,8 +15,8 @@ enum NewPortLimits {
       let found: Observation? = state.observed[script]
       let isAdopted: Bool =
         found?.exists != true && observedState.facts[state.host]?.foreign.isEmpty == false
-      let former: [UInt8]? = isAdopted ? [] : found?.content
-      guard let bytes = former,
+      let previous: [UInt8]? = isAdopted ? [] : found?.content
+      guard let bytes = previous,
         let host = observedState.cluster.hosts.first(where: { $0.name == state.host })
       else { continue }
       let text = String(decoding: bytes, as: UTF8.self)

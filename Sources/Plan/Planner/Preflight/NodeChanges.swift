@@ -8,12 +8,12 @@ import Values
 /// Rejects changes after which a node would lose track of its containers.
 struct NodeChanges {
   let host: HostState
-  let former: EstablishedHost
-  let wanted: EstablishedHost
+  let previous: ImmutableHostSettings
+  let wanted: ImmutableHostSettings
   let cluster: ClusterSpec
 
   var faults: [Failure] {
-    guard former.engine != nil, former.engine == wanted.engine else { return [] }
+    guard previous.engine != nil, previous.engine == wanted.engine else { return [] }
     return [profile, crio].compactMap(\.self)
   }
 
@@ -30,7 +30,8 @@ struct NodeChanges {
 
   /// The error for a changed profile; an etcd member is already rejected because of its data.
   private var profile: Failure? {
-    guard former.etcdFolder == nil, let old = former.kubeletConfig, let new = wanted.kubeletConfig,
+    guard previous.etcdDirectory == nil, let old = previous.kubeletConfig,
+      let new = wanted.kubeletConfig,
       old != new
     else { return nil }
     return needsReset("its profile cannot change", why: "the files of its services would move")
@@ -40,7 +41,7 @@ struct NodeChanges {
     guard wanted.engine == .crio, let spec = cluster.hosts.first(where: { $0.name == host.host })
     else { return nil }
     let settings: CRIOSpec = spec.runtime.crio ?? CRIOSpec()
-    if let old = former.storageDriver, old != settings.storageDriver.rawValue {
+    if let old = previous.storageDriver, old != settings.storageDriver.rawValue {
       return needsReset(
         "runtime.crio.storageDriver cannot change",
         why: "CRI-O would lose track of the containers in \(TerminalText.escape(old)), and they "

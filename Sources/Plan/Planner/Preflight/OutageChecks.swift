@@ -66,11 +66,11 @@ struct OutageChecks {
   /// A worker may catch up with an upgrade that all servers have finished.
   private func upgrades(_ plan: ClusterPlan) -> Bool {
     let isFinished = observedState.etcdRecord.release == observedState.cluster.kubernetes.version
-    let programs = ["etcd", APIServer.name] + (isFinished ? [] : [Kubelet.name])
+    let binaries = ["etcd", APIServer.name] + (isFinished ? [] : [Kubelet.name])
     return !plan.later.isEmpty
       || plan.stages.flatMap(\.hosts).flatMap(\.changes).contains { change in
         change.id.kind == Binary.kind && change.action == .update
-          && programs.contains { change.id.name.hasSuffix("/\($0)") }
+          && binaries.contains { change.id.name.hasSuffix("/\($0)") }
       }
   }
 

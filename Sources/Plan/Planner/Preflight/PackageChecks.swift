@@ -20,10 +20,10 @@ package enum PackageChecks {
   }
 
   private static func readOnlyFault(of host: HostState, facts: HostFacts) -> Failure? {
-    let folders = facts.readOnlyFolders ?? []
+    let directories = facts.readOnlyFolders ?? []
     let places = [("/opt", "/opt"), ("/usr/local/bin", "/usr/local")]
-    let place = places.first { folder, place in
-      folders.contains(folder) && (place == "/opt" || !facts.mountsPrograms)
+    let place = places.first { directory, place in
+      directories.contains(directory) && (place == "/opt" || !facts.mountsBinaries)
         && host.changes.contains { $0.id.name.hasPrefix(place + "/") }
     }
     if let (_, place) = place {
@@ -37,7 +37,7 @@ package enum PackageChecks {
     }
     let packages = host.changes.filter { $0.id.kind == Package.kind && $0.action != .remove }
     // On Debian, settings of apt can make /usr writable while it works.
-    guard folders.contains("/usr"), !packages.isEmpty, let manager = facts.packageManager,
+    guard directories.contains("/usr"), !packages.isEmpty, let manager = facts.packageManager,
       manager != .apt
     else { return nil }
     let command = manager == .zypper ? "transactional-update pkg install" : "rpm-ostree install"

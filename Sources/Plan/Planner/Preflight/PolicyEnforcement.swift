@@ -48,7 +48,7 @@ package enum PolicyEnforcement: Sendable {
   }
 
   /// Returns why a worker cannot run kube-router; nil if it can, or if the host is not a worker.
-  package static func obstacle(on host: HostSpec, facts: HostFacts) -> String? {
+  package static func blocker(on host: HostSpec, facts: HostFacts) -> String? {
     guard host.roles.contains(.worker) else { return nil }
     if host.profile(by: facts) == .eos { return "it is a switch, whose packet filter EOS manages" }
     if facts.architecture == .x86 { return "kube-router has no build for 32-bit x86" }
@@ -60,7 +60,7 @@ package enum PolicyEnforcement: Sendable {
   }
 
   static func faults(of host: HostSpec, in cluster: ClusterSpec, facts: HostFacts) -> [Failure] {
-    guard cluster.network.policy == .kubeRouter, let why = obstacle(on: host, facts: facts) else {
+    guard cluster.network.policy == .kubeRouter, let why = blocker(on: host, facts: facts) else {
       return []
     }
     return [

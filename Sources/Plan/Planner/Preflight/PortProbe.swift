@@ -20,7 +20,7 @@ package struct PortProbe: Sendable {
   /// firewall.
   let isServed: Bool
 
-  package typealias Outcome = (trial: PortProbe, result: Connection)
+  package typealias Outcome = (probe: PortProbe, result: Connection)
 
   package func passes(with result: Connection) -> Bool {
     result == .open || result == .closed && !isServed
@@ -34,7 +34,7 @@ package struct PortProbe: Sendable {
     let hosts: [HostSpec] = cluster.hosts.filter { facts[$0.name] != nil }
     let planes: [HostSpec] = hosts.filter { $0.roles.contains(.controlPlane) }
     let members: [HostSpec] = hosts.filter { $0.roles.contains(.etcd) }
-    var trials: [Self] = []
+    var probes: [Self] = []
     for (index, target) in hosts.enumerated() {
       // A host's own firewall drops packets until `up` opens it.
       guard let found = facts[target.name], !found.hasFirewall, found.firewalld == nil,
@@ -43,7 +43,7 @@ package struct PortProbe: Sendable {
       func add(_ port: Int, from sources: [HostSpec], isRequired: Bool = true) {
         for source in sources where source.name != target.name && (isNew(source) || isNew(target)) {
           let address: String = "\(target.nodeIP.host):\(port)"
-          trials.append(
+          probes.append(
             Self(
               source: source.name,
               target: target.name,
@@ -72,7 +72,7 @@ package struct PortProbe: Sendable {
         add(OpenPort.kubelet.ports.lowerBound, from: [source], isRequired: false)
       }
     }
-    return trials
+    return probes
   }
 
   /// Whether a range of `clusterPorts` closes etcd's ports to hosts that have not joined yet.
@@ -85,7 +85,7 @@ package struct PortProbe: Sendable {
   package static func judge(_ outcomes: [Outcome], in cluster: ClusterSpec) throws -> [String] {
     let allow: String = "allow \(portList(of: cluster)) between the hosts, or correct their nodeIP"
     // Routing protocols may still converge, and a server that is about to move refuses too.
-    let kinds: [(result: Connection, isProof: Bool, what: String, remedy: String)] = [
+    let kinds: [(result: Connection, isValidation: Bool, what: String, remedy: String)] = [
       (.silent, true, "time out, so a firewall or a security group drops them", allow),
       (.rejected, true, "are rejected by a firewall or a router", allow),
       (.unrouted, false, "have no route", "add routes between the hosts, or correct their nodeIP"),
@@ -99,17 +99,17 @@ package struct PortProbe: Sendable {
     ]
     var (failures, warnings): ([Failure], [String]) = ([], [])
     for kind in kinds {
-      let trials: [Self] = outcomes.filter { $0.result == kind.result }.map(\.trial)
-      guard !trials.isEmpty else { continue }
-      var lines: [String] = trials.prefix(6).map { "\($0.source) to \($0.target) (\($0.address))" }
-      if trials.count > lines.count { lines.append("and \(trials.count - lines.count) more") }
+      let probes: [Self] = outcomes.filter { $0.result == kind.result }.map(\.probe)
+      guard !probes.isEmpty else { continue }
+      var lines: [String] = probes.prefix(6).map { "\($0.source) to \($0.target) (\($0.address))" }
+      if probes.count > lines.count { lines.append("and \(probes.count - lines.count) more") }
       let failure: Failure = Failure(
         .preflight,
         "connections between hosts \(kind.what)",
         why: lines.joined(separator: "\n"),
         remedy: kind.remedy
       )
-      if kind.isProof, trials.contains(where: \.isRequired) {
+      if kind.isValidation, probes.contains(where: \.isRequired) {
         failures.append(failure)
       } else {
         warnings.append(failure.description)

@@ -68,14 +68,14 @@ enum ProfileChecks {
     facts: HostFacts
   ) -> [Failure] {
     var named: Set<String> = []
-    return host.requiredPrograms(in: cluster, on: facts).compactMap { program, need in
-      guard facts.tools[program] == nil, named.insert(program).inserted else { return nil }
+    return host.requiredBinaries(in: cluster, on: facts).compactMap { binary, need in
+      guard facts.tools[binary] == nil, named.insert(binary).inserted else { return nil }
       return fault(
         host,
-        "has no command `\(program)`: \(need)",
+        "has no command `\(binary)`: \(need)",
         why:
           "Kubewright installs no packages there: the host has no package manager, or loses packages at a reload",
-        remedy: "install \(program) there"
+        remedy: "install \(binary) there"
       )
     }
   }

@@ -66,7 +66,7 @@ package struct RunningCluster: Sendable, Equatable {
   /// The Ready nodes, as listed by an API server whose host is losing the role.
   ///
   /// It is nil if such servers listen, but none lists the nodes.
-  package var readyAtFormerServer: [String]? = []
+  package var readyAtPreviousServer: [String]? = []
   /// The command that restores a host's snapshot from before the upgrade.
   var wayBack: String?
 
@@ -169,9 +169,9 @@ package struct RunningCluster: Sendable, Equatable {
     cluster.hosts.compactMap { host in
       guard holders.contains(host.name),
         nodes?.contains(where: { $0.name == host.name }) == false,
-        let former = unknownNodes(cluster).first(where: { $0.address?.first == host.nodeIP })
+        let previous = unknownNodes(cluster).first(where: { $0.address?.first == host.nodeIP })
       else { return nil }
-      return EstablishedChecks.renamed(former.name, to: host.name, in: cluster)
+      return ImmutableSettingChecks.renamed(previous.name, to: host.name, in: cluster)
     }
   }
 
@@ -204,8 +204,8 @@ package struct RunningCluster: Sendable, Equatable {
   private func serverWarnings(_ cluster: ClusterSpec) -> [String] {
     // A host that gets a new address in this run still has its old one in the API.
     let names = Set(cluster.hosts.map(\.name))
-    let former = (nodes ?? []).filter { names.contains($0.name) }.compactMap { $0.address?.first }
-    let addresses = Set(cluster.hosts.map(\.nodeIP) + former)
+    let previous = (nodes ?? []).filter { names.contains($0.name) }.compactMap { $0.address?.first }
+    let addresses = Set(cluster.hosts.map(\.nodeIP) + previous)
     return apiServers.filter { !addresses.contains($0) }.sorted().map { address in
       "an API server of the cluster runs on \(address), which is not a host of the spec: clients still "
         + "use it, and no upgrade reaches it; to remove it, run `kubewright reset --host` with a spec "

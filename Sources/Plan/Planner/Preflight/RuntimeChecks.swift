@@ -16,7 +16,8 @@ enum RuntimeChecks {
     guard host.roles.contains(.worker) else { return [] }
     return kubeletFaults(of: host, at: cluster.kubernetes.version.minor, facts: facts)
       + ContainerdChecks.faults(of: host, in: cluster, facts: facts)
-      + crioFaults(of: host, facts: facts) + HandlerNeeds(host, in: cluster, facts: facts).faults
+      + crioFaults(of: host, facts: facts)
+      + HandlerRequirements(host, in: cluster, facts: facts).faults
       + storageFaults(of: host, facts: facts)
   }
 
@@ -49,18 +50,18 @@ enum RuntimeChecks {
     let runtime = host.runtime
     let isCRIO = runtime.engine == .crio
     if isCRIO, runtime.crio?.storageDriver ?? .overlay != .overlay { return [] }
-    let folder =
+    let directory =
       switch runtime.engine {
       case .containerd: "/var/lib/containerd"
       case .crio: "/var/lib/containers/storage"
       case .docker: "/var/lib/docker"
       }
-    guard facts.withoutFileTypes?.contains(folder) == true else { return [] }
+    guard facts.withoutFileTypes?.contains(directory) == true else { return [] }
     return [
       Failure(
         .preflight,
         host: host.name,
-        "the file system of \(folder) does not support overlays",
+        "the file system of \(directory) does not support overlays",
         why: "it is XFS with ftype=0, without file types in directories",
         remedy: "mount a file system there that was created with mkfs.xfs -n ftype=1 or mkfs.ext4"
           + (isCRIO ? ", or set runtime.crio.storageDriver to vfs" : "")

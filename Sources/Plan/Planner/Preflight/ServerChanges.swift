@@ -27,12 +27,12 @@ package struct ServerChanges {
 
   private let observedState: ObservedState
   /// The flags of the API servers that have run.
-  private let former: [UnitFlags]
+  private let previous: [UnitFlags]
 
   package init(_ observedState: ObservedState) {
     self.observedState = observedState
     let unit = ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")
-    former = observedState.hosts.compactMap { host in
+    previous = observedState.hosts.compactMap { host in
       guard host.observed[unit]?.attributes["stamp"] != nil || host.mayRunAPIServer else {
         return nil
       }
@@ -58,16 +58,16 @@ package struct ServerChanges {
     ]
   }
 
-  private var formerNetworks: [CIDR] {
-    former.flatMap { $0["service-cluster-ip-range"] }.flatMap {
+  private var previousNetworks: [CIDR] {
+    previous.flatMap { $0["service-cluster-ip-range"] }.flatMap {
       PerFamily<CIDR>(text: $0)?.all ?? []
     }
   }
 
-  private var lostNetworks: [CIDR] { formerNetworks.filter { !network.hasServices(in: $0) } }
+  private var lostNetworks: [CIDR] { previousNetworks.filter { !network.hasServices(in: $0) } }
 
   private var lostPorts: [ClosedRange<Int>] {
-    former.flatMap { $0["service-node-port-range"] }.compactMap { text -> ClosedRange<Int>? in
+    previous.flatMap { $0["service-node-port-range"] }.compactMap { text -> ClosedRange<Int>? in
       let ends: [Int] = text.split(separator: "-").compactMap { Int($0) }
       guard ends.count == 2, ends[0] <= ends[1], !ends.allSatisfy(network.nodePorts.contains) else {
         return nil
@@ -95,7 +95,7 @@ package struct ServerChanges {
     guard Catalog.standard.has(.allocatorDualWrite, at: kubernetes.version.minor),
       kubernetes.featureGates[gate] != true,
       kubernetes.featureGates["MultiCIDRServiceAllocator"] != false,
-      let old = (first.isEmpty ? formerNetworks : first)
+      let old = (first.isEmpty ? previousNetworks : first)
         .first(where: { !network.serviceCIDRs.all.contains($0) })
     else { return nil }
     return Failure(
@@ -147,7 +147,7 @@ package struct ServerChanges {
   private var otherIssuer: Failure? {
     let (cluster, catalog) = (observedState.cluster, Catalog.standard)
     let minor: Minor = (observedState.release ?? cluster.kubernetes.version).minor
-    let issuers: [String] = former.compactMap { $0["service-account-issuer"].first }
+    let issuers: [String] = previous.compactMap { $0["service-account-issuer"].first }
     guard catalog.has(.boundTokens, at: minor),
       let lost = issuers.first(where: { !cluster.tokenIssuers.contains($0) })
     else { return nil }

@@ -28,14 +28,14 @@ extension ObservedState {
   /// repair. One that listens but does not list the nodes may only be busy, so all nodes count as
   /// Ready.
   var serverMoveFaults: [Failure] {
-    let former: [String] = hosts.filter { $0.action(of: APIServer.name) == .remove }.map(\.host)
-    guard !former.isEmpty, restore == nil, let running,
+    let previous: [String] = hosts.filter { $0.action(of: APIServer.name) == .remove }.map(\.host)
+    guard !previous.isEmpty, restore == nil, let running,
       // A haproxy that stays learns of the new servers in time.
-      former.count == 1 || !cluster.balancesLocally
+      previous.count == 1 || !cluster.balancesLocally
     else { return [] }
     let staying: [String] = hosts.filter(\.mayRunAPIServer).map(\.host).filter(apiServers.contains)
-    let ready: [String]? = running.readyAtFormerServer
-    let served: Set<String> = Set(ready ?? hosts.map(\.host)).subtracting(former + staying)
+    let ready: [String]? = running.readyAtPreviousServer
+    let served: Set<String> = Set(ready ?? hosts.map(\.host)).subtracting(previous + staying)
     let hasEndpoint: Bool = cluster.controlPlane.endpoint != nil
     let cutOff: [String] = hosts.filter { host in
       guard served.contains(host.host), host.action(of: Kubelet.name) == .restart else {
@@ -47,17 +47,17 @@ extension ObservedState {
     guard !cutOff.isEmpty else { return [] }
     var failure = Failure(
       .preflight,
-      "\(ShortList.of(cutOff)) would lose API access while the control plane moves",
+      "\(NameList.of(cutOff)) would lose API access while the control plane moves",
       why:
-        "it stops on \(ShortList.of(former)) before nodes learn its new address, and after about "
+        "it stops on \(NameList.of(previous)) before nodes learn its new address, and after about "
         + "a minute services lose their pods there"
     )
     let repair: String =
-      "\n  the API on \(ShortList.of(former)) did not list the nodes; if it is permanently "
+      "\n  the API on \(NameList.of(previous)) did not list the nodes; if it is permanently "
       + "broken, run `systemctl stop kube-apiserver` there, and one run is enough"
     failure.recommend(
       """
-      \(.keepControlPlaneRole(former)), and run `kubewright up` with the rest of this edit; then \
+      \(.keepControlPlaneRole(previous)), and run `kubewright up` with the rest of this edit; then \
       remove the role, and run it again\(ready == nil ? repair : "")
       """
     )

@@ -31,7 +31,7 @@ struct SystemConflicts {
   }
 
   private var apiPort: Conflict? {
-    let ports = host.facts.listening.filter { $0.program == APIServer.name }.map(\.port)
+    let ports = host.facts.listening.filter { $0.binary == APIServer.name }.map(\.port)
     guard host.spec.roles.contains(.controlPlane), let port = ports.first,
       !ports.contains(cluster.controlPlane.port)
     else { return nil }
@@ -117,12 +117,12 @@ struct SystemConflicts {
   // MARK: Mounts
 
   private var noexecMounts: [Conflict] {
-    let folders = [SystemSettings.programs] + (host.isWorker ? [SystemSettings.plugins] : [])
-    return folders.compactMap { folder in
-      system.noexecMounts[folder].map { point in
+    let directories = [SystemSettings.binaries] + (host.isWorker ? [SystemSettings.plugins] : [])
+    return directories.compactMap { directory in
+      system.noexecMounts[directory].map { point in
         Conflict(
           .fatal,
-          "cannot run binaries in \(folder)",
+          "cannot run binaries in \(directory)",
           why: "\(point) is mounted with noexec",
           remedy: "run `\(Shell.command(["mount", "-o", "remount,exec", point]))`, and remove the "
             + "option from /etc/fstab"
@@ -136,8 +136,8 @@ struct SystemConflicts {
   private var otherBackends: [Conflict] {
     // Kubewright does not know the pod addresses of a pod network that the user installs.
     guard cluster.network.cni != .none else { return [] }
-    return system.droppingChains.sorted { $0.key < $1.key }.compactMap { program, chains in
-      let family: IPAddress.Family = program.hasPrefix("ip6") ? .ipv6 : .ipv4
+    return system.droppingChains.sorted { $0.key < $1.key }.compactMap { binary, chains in
+      let family: IPAddress.Family = binary.hasPrefix("ip6") ? .ipv6 : .ipv4
       guard let pods = cluster.network.podCIDRs.all.first(where: { $0.family == family }),
         !system.acceptedSources.contains(where: { $0.includes(pods) })
       else { return nil }
@@ -145,13 +145,13 @@ struct SystemConflicts {
       // Rules that Kubewright does not read may open the ports of a new host.
       let blocksPorts = host.isNew && chains.contains("INPUT")
       guard blocksPods || blocksPorts else { return nil }
-      let rules = ["-s", "-d"].map { "`\(program) -I FORWARD \($0) \(pods) -j ACCEPT`" }
+      let rules = ["-s", "-d"].map { "`\(binary) -I FORWARD \($0) \(pods) -j ACCEPT`" }
       let steps =
         (blocksPods ? ["run " + rules.joined(separator: " and ")] : [])
-        + (blocksPorts ? ["open the cluster's ports with \(program)"] : [])
+        + (blocksPorts ? ["open the cluster's ports with \(binary)"] : [])
       return Conflict(
         blocksPods ? .fatal : .doubtful,
-        "the rules of \(program) drop traffic of the cluster",
+        "the rules of \(binary) drop traffic of the cluster",
         why: "the host's iptables uses the other backend, whose rules cannot accept it",
         remedy: steps.joined(separator: ", and ") + ", now and at each boot"
       )

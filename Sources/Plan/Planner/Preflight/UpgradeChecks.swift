@@ -8,12 +8,12 @@ package import Values
 
 /// Checks each release that an upgrade passes.
 package enum UpgradeChecks {
-  /// Returns warnings about user-visible changes in the upgrade from `former` to the spec's
+  /// Returns warnings about user-visible changes in the upgrade from `previous` to the spec's
   /// release.
-  package static func upgradeWarnings(_ cluster: ClusterSpec, from former: Minor) -> [String] {
+  package static func upgradeWarnings(_ cluster: ClusterSpec, from previous: Minor) -> [String] {
     let wanted = cluster.kubernetes.version.minor
     func brings(_ feature: Feature) -> Bool {
-      !Catalog.standard.has(feature, at: former) && Catalog.standard.has(feature, at: wanted)
+      !Catalog.standard.has(feature, at: previous) && Catalog.standard.has(feature, at: wanted)
     }
     var warnings: [String] = []
     if let endpoint = cluster.controlPlane.endpoint, brings(.anonymousPaths),
@@ -32,7 +32,7 @@ package enum UpgradeChecks {
       )
     }
     var before = cluster
-    before.kubernetes.version = KubernetesVersion(former.major, former.minor, 0)
+    before.kubernetes.version = KubernetesVersion(previous.major, previous.minor, 0)
     if Admission.restrictsPods(before), !Admission.restrictsPods(cluster) {
       warnings.append(
         "pods will no longer be restricted: anyone who can create them can become root on "

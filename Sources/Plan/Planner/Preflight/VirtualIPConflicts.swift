@@ -40,12 +40,12 @@ package struct VirtualIPConflicts {
     guard let address = newAddress, let host = servers.first,
       let interface = try? VirtualIP.interface(for: address, on: host.spec, facts: host.facts)
     else { return nil }
-    return (host.spec.name, Neighbour.script(for: address, on: interface))
+    return (host.spec.name, NeighborProbe.script(for: address, on: interface))
   }
 
   /// Returns an error if the answer to `question` names a machine.
   package func fault(in answer: String, of host: String) -> Failure? {
-    guard let address = newAddress, let machine = Neighbour.hardwareAddress(in: answer) else {
+    guard let address = newAddress, let machine = NeighborProbe.hardwareAddress(in: answer) else {
       return nil
     }
     return Self.inUse(address, on: host, why: "the machine \(machine) answers for it")

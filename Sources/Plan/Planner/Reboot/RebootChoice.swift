@@ -25,7 +25,7 @@ struct RebootChoice {
   /// The hosts to reboot; with an update, the need for a reboot is known only afterwards.
   var hosts: [String] {
     let takesAll = record != nil || !request.isIfNeeded || request.updates
-    return asked.filter { obstacle(of: $0) == nil }.map(\.name)
+    return asked.filter { blocker(of: $0) == nil }.map(\.name)
       .filter { takesAll || observedState.facts[$0]?.needsReboot == true }
   }
 
@@ -51,7 +51,7 @@ struct RebootChoice {
   }
 
   /// Returns why a host that answers is not rebooted.
-  private func obstacle(of host: HostSpec) -> (why: String, remedy: String)? {
+  private func blocker(of host: HostSpec) -> (why: String, remedy: String)? {
     guard let facts = observedState.facts[host.name] else { return nil }
     if facts.manifestCluster != observedState.cluster.name
       || observedState.manifests[host.name] == []
@@ -61,8 +61,8 @@ struct RebootChoice {
     // Without the unit, the host would get no drain, and no wait for the other servers.
     let installed: [String] = (observedState.manifests[host.name] ?? []).compactMap(\.id.service)
     let lacking: [String] = host.roles.map(\.service).filter { !installed.contains($0) }
-    if let former = facts.listening.first(where: { lacking.contains($0.program) }) {
-      return ("its \(former.program) is not taken over yet", "run `kubewright up` first")
+    if let previous = facts.listening.first(where: { lacking.contains($0.binary) }) {
+      return ("its \(previous.binary) is not taken over yet", "run `kubewright up` first")
     }
     if host.losesDisk(by: facts) {
       return (
@@ -77,7 +77,7 @@ struct RebootChoice {
   var faults: [Failure] {
     var faults = asked.compactMap { host -> Failure? in
       if let failure = observedState.skipped[host.name] { return failure }
-      guard !request.hosts.isEmpty, let (why, remedy) = obstacle(of: host) else { return nil }
+      guard !request.hosts.isEmpty, let (why, remedy) = blocker(of: host) else { return nil }
       return Failure(.preflight, host: host.name, "cannot reboot", why: why, remedy: "\(remedy)")
     }
     let voters = observedState.members?.members.count { !$0.isLearner }
@@ -160,13 +160,13 @@ struct RebootChoice {
       return names.isEmpty ? [] : ["\(HostLines.names(names)): \(text)"]
     }
     var lines = asked.compactMap { host in
-      obstacle(of: host).map { "\(host.name) is left out, because \($0.why); \($0.remedy)" }
+      blocker(of: host).map { "\(host.name) is left out, because \($0.why); \($0.remedy)" }
     }
-    if let former = observedState.rebootRecord {
-      let left = HostLines.names(former.pending)
+    if let previous = observedState.rebootRecord {
+      let left = HostLines.names(previous.pending)
       lines.append(
         record == nil
-          ? "`\(former.request.command)` has not finished \(left); this run replaces it"
+          ? "`\(previous.request.command)` has not finished \(left); this run replaces it"
           : hosts.isEmpty
             ? "an interrupted run ends without \(left); the same command then begins a new run"
             : "this continues an interrupted run, which has not finished \(left)"

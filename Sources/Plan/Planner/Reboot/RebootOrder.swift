@@ -32,7 +32,7 @@ struct RebootOrder {
       if hosts.isEmpty || !hosts.allSatisfy(repairs) {
         let others = observedState.uncomparedHosts.filter { !hosts.contains($0) }
         // Two hosts with regressions must not block each other's repair.
-        on(others.filter { !repairsHarm || !observedState.isHeld($0) }, .wait(.noWorse))
+        on(others.filter { !repairsRegression || !observedState.isHeld($0) }, .wait(.noRegression))
       }
       on(observedState.leftDrained.filter { !hosts.contains($0) }, .uncordon)
     }
@@ -43,22 +43,23 @@ struct RebootOrder {
   }
 
   var warnings: [String] {
-    guard observedState.cluster.upgrade.between != BetweenSpec(), !repairsHarm, !harmed.isEmpty
+    guard observedState.cluster.upgrade.between != RolloutChecksSpec(), !repairsRegression,
+      !regressed.isEmpty
     else {
       return []
     }
     return [
-      "\(HostLines.names(harmed)): upgrade.between must pass first; "
+      "\(HostLines.names(regressed)): upgrade.between must pass first; "
         + "to repair a broken host, name only that host"
     ]
   }
 
   /// The hosts at which a run has stopped without draining them.
-  private var harmed: [String] { hosts.filter { observedState.isHeld($0) && !hasBegun($0) } }
+  private var regressed: [String] { hosts.filter { observedState.isHeld($0) && !hasBegun($0) } }
 
   /// A recorded regression may be outdated, so the reboot counts as a repair only if the user names
   /// that one host.
-  private var repairsHarm: Bool {
+  private var repairsRegression: Bool {
     request.hosts.count == 1 && hosts.contains(where: observedState.isHeld)
   }
 
@@ -68,15 +69,15 @@ struct RebootOrder {
   /// after the workers. Writes pause briefly whenever etcd's leader stops. This machine is last.
   private var batches: [[String]] {
     let single = members + servers + choice.local
-    let (begun, harmed) = (hosts.filter(hasBegun), harmed)
-    let rest = hosts.filter { !begun.contains($0) && !harmed.contains($0) }
+    let (begun, regressed) = (hosts.filter(hasBegun), regressed)
+    let rest = hosts.filter { !begun.contains($0) && !regressed.contains($0) }
     let workers = rest.filter { !single.contains($0) }
     let size = observedState.cluster.upgrade.maxUnavailable ?? max(1, nodes.count / 10)
     func rank(_ host: String) -> Int {
       choice.local.contains(host) ? 2 : host == observedState.members?.leader ? 1 : 0
     }
     var batches = [begun.filter { !single.contains($0) }]
-    batches += (begun.filter(single.contains) + harmed).map { [$0] }
+    batches += (begun.filter(single.contains) + regressed).map { [$0] }
     batches.append(Array(workers.prefix(1)))
     batches += stride(from: 1, to: workers.count, by: size).map {
       Array(workers.dropFirst($0).prefix(size))
@@ -97,9 +98,13 @@ struct RebootOrder {
     return drains
   }
 
-  private func need(of host: String) -> DrainChoice.Need? {
+  private func need(of host: String) -> DrainChoice.Requirement? {
     guard nodes.contains(host), !hasRebooted(host) else { return nil }
-    return DrainChoice.Need(host: host, node: observedState.nodeName(of: host), reason: .reboot)
+    return DrainChoice.Requirement(
+      host: host,
+      node: observedState.nodeName(of: host),
+      reason: .reboot
+    )
   }
 
   private func repairs(_ host: String) -> Bool {
@@ -126,7 +131,7 @@ struct RebootOrder {
     // Workloads may need the very node that is broken, or that an interrupted run has drained.
     // Among several hosts, a broken host may have recovered before its turn.
     let isRepair =
-      hosts.count == 1 && hosts.allSatisfy(repairs) || repairsHarm
+      hosts.count == 1 && hosts.allSatisfy(repairs) || repairsRegression
       || batch.contains(where: hasBegun)
     if !isRepair { observedState.cluster.upgrade.between.steps(before: batch) }
     awaitOthers(due)
@@ -143,7 +148,7 @@ struct RebootOrder {
     on(batch.filter(servers.contains), .wait(.apiReady))
     on(returning, .wait(.nodeReturned))
     on(batch.filter(proxies.contains), .wait(.proxySynced))
-    on(batch, .wait(.noWorse))
+    on(batch, .wait(.noRegression))
     on(returning, .uncordon)
     on(returning, .wait(.podsReady))
   }
@@ -177,10 +182,10 @@ extension Planner {
     )
     let order = RebootOrder(choice)
     plan.steps = order.steps
-    plan.meaning = PlanMeaning(plan, observedState).lines
+    plan.meaning = PlanSummary(plan, observedState).lines
     plan.warnings =
       choice.warnings + plan.steps.staying.lines("stop with their host") + observedState.warnings
-      + observedState.gateWarnings + order.warnings
+      + observedState.healthCheckWarnings + order.warnings
     return plan
   }
 

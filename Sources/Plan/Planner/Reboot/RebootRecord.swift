@@ -25,11 +25,11 @@ package struct RebootRecord: Sendable, Equatable, Codable {
   /// The boot ID that each pending host had when it was told to reboot.
   package var boots: [String: String]
 
-  /// Returns the record that follows `former`; nil if no host is left.
-  package init?(_ request: RebootRequest, pending: [String], after former: Self?) {
+  /// Returns the record that follows `previous`; nil if no host is left.
+  package init?(_ request: RebootRequest, pending: [String], after previous: Self?) {
     guard !pending.isEmpty else { return nil }
     (self.request, self.pending) = (request, pending)
-    boots = (former?.continued(by: request)?.boots ?? [:]).filter { pending.contains($0.key) }
+    boots = (previous?.continued(by: request)?.boots ?? [:]).filter { pending.contains($0.key) }
   }
 
   /// Returns nil for a different request, which starts from the beginning.

@@ -59,7 +59,7 @@ enum Recovery {
     let users: Set<String> = Set(observedState.workers).subtracting(observedState.apiServers)
     let listed: [String]? = observedState.running?.nodes?.filter(\.isReady).map(\.name)
     let listens: Bool = observedState.apiServers.contains { host in
-      observedState.facts[host]?.listening.contains { $0.program == APIServer.name } == true
+      observedState.facts[host]?.listening.contains { $0.binary == APIServer.name } == true
     }
     guard let name = observedState.cluster.controlPlane.endpoint?.host.lowercased(),
       !users.isDisjoint(with: listed ?? (listens ? observedState.workers : []))
@@ -75,7 +75,7 @@ enum Recovery {
       Failure(
         .preflight,
         """
-        workers would lose API access, because its certificate on \(ShortList.of(lacking)) lacks \
+        workers would lose API access, because its certificate on \(NameList.of(lacking)) lacks \
         \(name)
         """,
         why: "a lost CA has signed it, so it gets no new name until the recovery ends",

@@ -60,7 +60,7 @@ package struct DataReport: Sendable, Equatable {
       Array(Data(base64Encoded: pair[field]?.string ?? "") ?? Data())
     }
     let key = String(decoding: bytes("key"), as: UTF8.self)
-    let object = StoredMessage(value: bytes("value"))
+    let object = ProtobufMessage(value: bytes("value"))
     let (metadata, spec, status) = (object[1], object[2], object[3])
     revision = [revision, pair["mod_revision"]?.integer].compactMap(\.self).max()
     switch key {
@@ -78,7 +78,7 @@ package struct DataReport: Sendable, Equatable {
     }
   }
 
-  private mutating func add(time: StoredMessage) {
+  private mutating func add(time: ProtobufMessage) {
     guard let seconds = time[1].integer, seconds < 1 << 36 else { return }
     written = Timestamp(seconds: max(Int64(seconds), written?.seconds ?? 0))
   }

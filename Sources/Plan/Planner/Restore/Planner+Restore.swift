@@ -12,21 +12,21 @@ extension Planner {
   package static func plan(
     _ observedState: ObservedState,
     restoring record: RestoreRecord,
-    _ proof: RestoreValidation,
+    _ validation: RestoreValidation,
     at now: Timestamp
   ) throws -> ClusterPlan {
-    try proof.check(for: observedState.cluster)
+    try validation.check(for: observedState.cluster)
     var plan: ClusterPlan = differences(observedState.withKubeletsStopped)
     let order = RestoreOrder(observedState, record)
     plan.steps = order.preparation + order.switching
-    plan.restored = proof.lines(at: now)
-    plan.warnings += proof.warnings(for: observedState.cluster) + harmedNodes(observedState)
-    plan.losses = proof.losses + newerKeys(observedState) + plan.losses
+    plan.restored = validation.lines(at: now)
+    plan.warnings += validation.warnings(for: observedState.cluster) + regressedNodes(observedState)
+    plan.losses = validation.losses + newerKeys(observedState) + plan.losses
     return plan
   }
 
   /// A restore keeps no node cordoned, because the restored cluster may need each one.
-  private static func harmedNodes(_ observedState: ObservedState) -> [String] {
+  private static func regressedNodes(_ observedState: ObservedState) -> [String] {
     observedState.workers.filter { !observedState.isNew($0) }.compactMap { host in
       observedState.baselines[host]?.harms.map {
         "\(host) is schedulable after the restore, although a run has stopped there: "
@@ -80,7 +80,7 @@ extension ObservedState {
   /// No node can be drained during a restore, and the pods in the data are outdated.
   var withKubeletsStopped: Self {
     var stopped: Moves = moves ?? Moves()
-    stopped.obstacle = .restore
+    stopped.blocker = .restore
     return with(stopped)
   }
 

@@ -73,7 +73,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   package var id: String { etcd.identity.id ?? "" }
 
   /// Where members keep the previous data.
-  package var formerData: String { "/var/lib/etcd/replaced-\(stamp)" }
+  package var previousData: String { "/var/lib/etcd/replaced-\(stamp)" }
 
   package func scripts(_ observedState: ObservedState) -> EtcdRestore {
     let scripts = EtcdRestore(stamp: stamp, id: id)

@@ -4,7 +4,7 @@
 package enum RestoreText {
   package static func render(_ plan: ClusterPlan) -> String {
     let changes: [String] = PlanOverview.existing(plan)
-    let course: [String] = [
+    let outline: [String] = [
       "1. Prepare the hosts; nothing stops yet.",
       "2. Stop the cluster, and set etcd's data aside. Pods keep running, without a drain.",
       "3. Start one member and one API server with the data below.",
@@ -17,7 +17,7 @@ package enum RestoreText {
         "  the cluster stops, and starts again with the data below",
       ],
       changes + [PlanText.summary(plan)],
-      ["In this order"] + course.map { "  \($0)" },
+      ["In this order"] + outline.map { "  \($0)" },
       PlanText.skipped(plan),
       ["The data is intact, and etcd has read it"] + (plan.restored ?? []).map { "  \($0)" },
       PlanText.warnings(plan),

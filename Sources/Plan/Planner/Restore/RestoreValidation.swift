@@ -9,7 +9,7 @@ package import Values
 package struct RestoreValidation: Sendable {
   private let source: RestoreSource
   private let data: DataReport
-  private let keys: HeldKeys
+  private let keys: AvailableKeys
   private let cameWithKeys: Bool
   private let release: KubernetesVersion?
   private let installed: KubernetesVersion?
@@ -22,7 +22,7 @@ package struct RestoreValidation: Sendable {
   package init(
     of source: RestoreSource,
     data: DataReport,
-    keys: HeldKeys,
+    keys: AvailableKeys,
     cameWithKeys: Bool = false,
     recorded: KubernetesVersion?,
     installed: KubernetesVersion?,

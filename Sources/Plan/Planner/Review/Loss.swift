@@ -57,15 +57,15 @@ extension Loss: CustomStringConvertible {
 }
 
 extension Loss {
-  init(_ folder: ProtectedData, at path: String, on host: String) {
+  init(_ directory: ProtectedData, at path: String, on host: String) {
     self =
-      folder == .pods
-      ? Self(nodeOf: host) : Self(.deletedData, "\(host):\(path)", detail: folder.contents)
+      directory == .pods
+      ? Self(nodeOf: host) : Self(.deletedData, "\(host):\(path)", detail: directory.contents)
   }
 
   init(wiping host: String, by manifest: [ManifestEntry]) {
-    let folders: [ProtectedData] = manifest.compactMap { ProtectedData(deletedWith: $0) }
-    let named: [String] = ProtectedData.allCases.filter(folders.contains).map(\.contents)
+    let directories: [ProtectedData] = manifest.compactMap { ProtectedData(deletedWith: $0) }
+    let named: [String] = ProtectedData.allCases.filter(directories.contains).map(\.contents)
     let rest: String = "all \(named.isEmpty ? "" : "the rest ")of the cluster's data there"
     self.init(.wipedHost, host, detail: (named + [rest]).joined(separator: "; "))
   }
@@ -91,7 +91,7 @@ extension EtcdPlan {
     if reusesKeys {
       let detail: String =
         "this is a new, empty cluster, but the previous one was never reset; if that still runs, "
-        + "the admins of each control both; \(EtcdRefusal.secondCluster)"
+        + "the admins of each control both; \(EtcdPlanError.secondCluster)"
       return [Loss(.reusedKeys, "the keys of \(cluster.name)", detail: detail)]
     }
     guard hosts.count < voterCount else { return [] }

@@ -7,8 +7,8 @@ package enum PlanMarkdown {
 
   /// Returns the summary, meaning and warnings, the folded plan, and the losses.
   package static func render(_ plan: ClusterPlan, _ detail: PlanDetail, reasons: Bool) -> String {
-    let former = plan.former.map { "\($0) → " } ?? ""
-    var parts = ["### Plan for \(plan.cluster) (\(former)\(plan.version))"]
+    let previous = plan.former.map { "\($0) → " } ?? ""
+    var parts = ["### Plan for \(plan.cluster) (\(previous)\(plan.version))"]
     parts.append(plan.isEmpty ? "No changes." : "**\(PlanText.summary(plan))**")
     let notes: [String] =
       plan.meaning + plan.leftOut.map { "skipped: \($0)" }

@@ -44,7 +44,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   /// `again` is a second plan made at the same time, which shows the contents that each run
   /// regenerates.
   package init(_ plan: ClusterPlan, again: ClusterPlan, spec: Digest, files: KeyedDigest? = nil) {
-    var (first, second) = (Agreement.nothing, Agreement.nothing)
+    var (first, second) = (ApprovedChanges.nothing, ApprovedChanges.nothing)
     first.add(plan)
     second.add(again)
     (cluster, self.spec, self.files, items) = (plan.cluster, spec, files, first.items)
@@ -56,15 +56,15 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   }
 
   /// Format 1 lists no commands and no losses.
-  package var agreement: Agreement {
+  package var agreement: ApprovedChanges {
     let items: [String: Effect.Item] = items.mapValues(Self.withoutCheckoutPath)
-    guard format < 2 else { return Agreement(items: items) }
-    return Agreement(items: items.mapValues(Self.converted), blanket: [.consequence])
+    guard format < 2 else { return ApprovedChanges(items: items) }
+    return ApprovedChanges(items: items.mapValues(Self.converted), blanket: [.consequence])
   }
 
   /// The agreement if a run of this spec was interrupted.
-  package var continuedAgreement: Agreement {
-    var continued: Agreement = agreement
+  package var continuedAgreement: ApprovedChanges {
+    var continued: ApprovedChanges = agreement
     continued.interruptedWithout = Set(unseenHosts ?? [])
     return continued
   }

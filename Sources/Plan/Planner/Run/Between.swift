@@ -3,7 +3,7 @@
 import Components
 import Spec
 
-extension BetweenSpec {
+extension RolloutChecksSpec {
   /// Returns the waits before `hosts` are disrupted.
   ///
   /// They come before a batch and not after it, so that no interruption skips them.
@@ -24,7 +24,7 @@ extension ObservedState {
   ///
   /// They must not hold up a repair: of the API, of a node, or of what an unfinished run has begun.
   func between(before batch: [HostPlan], in stage: Stage) -> [Step] {
-    guard cluster.upgrade.between != BetweenSpec(),
+    guard cluster.upgrade.between != RolloutChecksSpec(),
       [.etcd, .controlPlane, .workers].contains(stage),
       eks != nil || running?.nodes != nil, !isPartial, !hasExpiredCA
     else { return [] }

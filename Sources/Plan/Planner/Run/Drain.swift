@@ -22,7 +22,7 @@ package struct Drain: Sendable, Equatable {
   /// Why a node is not drained.
   ///
   /// The raw value follows "pods stay, because".
-  package enum Obstacle: String, Sendable, CaseIterable, Encodable {
+  package enum Blocker: String, Sendable, CaseIterable, Encodable {
     case unwanted = "upgrade.pods is stay"
     case noTaker = "no other node can take them"
     case notReady = "the node is not Ready"
@@ -60,21 +60,22 @@ extension [Step] {
   }
 
   /// Why the pods of other hosts stay, by host name.
-  var staying: [String: Drain.Obstacle] {
+  var staying: [String: Drain.Blocker] {
     reduce(into: [:]) { found, step in
-      guard case .podsStay(let obstacle) = step.action else { return }
-      for host in step.hosts { found[host] = obstacle }
+      guard case .podsStay(let blocker) = step.action else { return }
+      for host in step.hosts { found[host] = blocker }
     }
   }
 }
 
-extension [String: Drain.Obstacle] {
-  /// Returns a line for each reason not to drain, with `fate` describing what happens to the pods.
-  func lines(_ fate: String) -> [String] {
-    Drain.Obstacle.allCases.compactMap { obstacle in
-      let hosts = filter { $0.value == obstacle }.keys.sorted()
+extension [String: Drain.Blocker] {
+  /// Returns a line for each reason not to drain, with `outcome` describing what happens to the
+  /// pods.
+  func lines(_ outcome: String) -> [String] {
+    Drain.Blocker.allCases.compactMap { blocker in
+      let hosts = filter { $0.value == blocker }.keys.sorted()
       return hosts.isEmpty
-        ? nil : "the pods of \(HostLines.names(hosts)) \(fate), because \(obstacle.rawValue)"
+        ? nil : "the pods of \(HostLines.names(hosts)) \(outcome), because \(blocker.rawValue)"
     }
   }
 }

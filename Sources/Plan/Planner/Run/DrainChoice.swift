@@ -9,7 +9,7 @@ import Spec
 /// drain fails because no node can take its pods, the next plan says that they stay.
 struct DrainChoice {
   /// A node whose pods a step is about to disrupt.
-  struct Need {
+  struct Requirement {
     let host: String
     let node: String
     let reason: Drain.Reason
@@ -69,20 +69,20 @@ struct DrainChoice {
   }
 
   /// Returns a drain or the reason against it, for each node of a batch that needs one.
-  func steps(for batch: [Need]) -> [Step] {
+  func steps(for batch: [Requirement]) -> [Step] {
     let whole = drain(of: batch)
-    let verdicts = batch.compactMap { need -> (need: Need, obstacle: Drain.Obstacle?)? in
+    let verdicts = batch.compactMap { need -> (need: Requirement, blocker: Drain.Blocker?)? in
       guard let node = node(need.node), whole.isDue(node) else { return nil }
-      return (need, obstacle(of: node, in: whole))
+      return (need, blocker(of: node, in: whole))
     }
-    let drained = verdicts.filter { $0.obstacle == nil }.map(\.need)
-    return Drain.Obstacle.allCases.flatMap { obstacle in
-      on(verdicts.filter { $0.obstacle == obstacle }.map(\.need.host), .podsStay(obstacle))
+    let drained = verdicts.filter { $0.blocker == nil }.map(\.need)
+    return Drain.Blocker.allCases.flatMap { blocker in
+      on(verdicts.filter { $0.blocker == blocker }.map(\.need.host), .podsStay(blocker))
     } + on(drained.map(\.host), .drain(drain(of: drained)))
   }
 
   /// Splits a batch, so that no node keeps pods that another node of the batch could take.
-  func split<Item>(_ batch: [Item], need: (Item) -> Need?) -> [[Item]] {
+  func split<Item>(_ batch: [Item], need: (Item) -> Requirement?) -> [[Item]] {
     func fits(_ part: [Item]) -> Bool {
       let needs = part.compactMap(need)
       let staying = steps(for: needs).staying
@@ -93,7 +93,7 @@ struct DrainChoice {
       .flatMap { split(Array($0), need: need) }
   }
 
-  private func drain(of needs: [Need]) -> Drain {
+  private func drain(of needs: [Requirement]) -> Drain {
     Drain(nodes: Dictionary(needs.map { ($0.node, $0.reason) }) { $1 }, leaving: leaving)
   }
 
@@ -103,9 +103,9 @@ struct DrainChoice {
     return expected.first { $0.name == name } ?? unknown
   }
 
-  private func obstacle(of node: RunningCluster.Node, in drain: Drain) -> Drain.Obstacle? {
+  private func blocker(of node: RunningCluster.Node, in drain: Drain) -> Drain.Blocker? {
     if observedState.cluster.upgrade.pods == .stay { return .unwanted }
-    if let obstacle = observedState.drainObstacle { return obstacle }
+    if let blocker = observedState.drainBlocker { return blocker }
     // A drain that an interrupted run has begun is finished, also after its kubelet has stopped.
     if !node.isReady, !node.isCordonedByRun { return .notReady }
     // An EKS cluster may have nodes that are not in the spec.

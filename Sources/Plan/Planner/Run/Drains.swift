@@ -26,7 +26,7 @@ package struct Drains {
     choice.expectUncordoned(leftCordoned)
   }
 
-  private func need(of plan: HostPlan, at release: KubernetesVersion) -> DrainChoice.Need? {
+  private func need(of plan: HostPlan, at release: KubernetesVersion) -> DrainChoice.Requirement? {
     let reasons: [(Disruption, Drain.Reason)] = [
       (.lostRole, .lostRole), (.rebuild, .rebuild), (.podLimit, .restart),
       (.cgroupDriver, .restart),
@@ -35,11 +35,15 @@ package struct Drains {
     ]
     let disruptions = plan.disruptions
     return reasons.first { disruptions.contains($0.0) }.map {
-      DrainChoice.Need(host: plan.host, node: observedState.nodeName(of: plan.host), reason: $0.1)
+      DrainChoice.Requirement(
+        host: plan.host,
+        node: observedState.nodeName(of: plan.host),
+        reason: $0.1
+      )
     }
   }
 
-  private func need(of plan: HostPlan) -> DrainChoice.Need? {
+  private func need(of plan: HostPlan) -> DrainChoice.Requirement? {
     need(of: plan, at: observedState.cluster.kubernetes.version)
   }
 
@@ -140,7 +144,7 @@ package struct Drains {
 
 extension ObservedState {
   /// Whether pods can work now; after a CA has expired or a restore, later steps repair them.
-  var awaitsWorkloads: Bool { drainObstacle != .restore && !hasExpiredCA }
+  var awaitsWorkloads: Bool { drainBlocker != .restore && !hasExpiredCA }
 
   /// Counts ready pods before `drains`, and waits for those of the `leaving` hosts.
   ///

@@ -12,14 +12,14 @@ import Values
 /// A host gets its baseline before its first restart. Between two stages its services may not fit
 /// together, so a server is compared only when it has all its changes.
 struct HostHealthChecks {
-  private struct Turn: Hashable {
+  private struct Batch: Hashable {
     let stage: Stage
     let hosts: [String]
   }
 
-  private var earlier: [Turn: [Step]] = [:]
-  private var notes: [Turn: [Step]] = [:]
-  private var waits: [Turn: [Step]] = [:]
+  private var earlier: [Batch: [Step]] = [:]
+  private var notes: [Batch: [Step]] = [:]
+  private var waits: [Batch: [Step]] = [:]
   /// The checks of the hosts that no batch has checked; charts and nodes' objects may repair them
   /// first.
   private(set) var last: [Step] = []
@@ -29,7 +29,7 @@ struct HostHealthChecks {
 
   init(_ observedState: ObservedState, _ stages: [PlannedStage]) {
     let altered: Set<String> = observedState.alteredSystems(in: stages)
-    let turns: [(turn: Turn, batch: [HostPlan])] = stages.flatMap { planned in
+    let turns: [(turn: Batch, batch: [HostPlan])] = stages.flatMap { planned in
       planned.batches.filter { batch in
         switch planned.stage {
         case .prepare: batch.contains { altered.contains($0.host) }
@@ -37,9 +37,9 @@ struct HostHealthChecks {
         case .etcd: observedState.etcd?.precedesHealing(batch) != true
         default: true
         }
-      }.map { (Turn(stage: planned.stage, hosts: $0.map(\.host)), $0) }
+      }.map { (Batch(stage: planned.stage, hosts: $0.map(\.host)), $0) }
     }
-    var lastTurn: [String: Turn] = [:]
+    var lastTurn: [String: Batch] = [:]
     for (turn, _) in turns {
       for host in turn.hosts { lastTurn[host] = turn }
     }
@@ -83,7 +83,7 @@ struct HostHealthChecks {
           || turn.stage == .prepare && !plan.changes.contains { $0.action == .remove }
         return isWhole && open.contains(plan.host) && !unregistered.contains(plan.host)
       }
-      waits[turn] = on(due, .wait(.noWorse))
+      waits[turn] = on(due, .wait(.noRegression))
       open.removeAll(where: due.contains)
       first.removeAll(where: due.contains)
     }
@@ -117,14 +117,15 @@ struct HostHealthChecks {
 
   /// Compares hosts with their baselines, and ends the drains that earlier runs have left there.
   static func compare(_ hosts: [String], in observedState: ObservedState) -> [Step] {
-    on(hosts, .wait(.noWorse)) + on(observedState.leftDrained.filter(hosts.contains), .uncordon)
+    on(hosts, .wait(.noRegression))
+      + on(observedState.leftDrained.filter(hosts.contains), .uncordon)
   }
 
   /// Returns the steps before a batch is drained, before it changes, and before it is uncordoned.
   func steps(for batch: [HostPlan], in stage: Stage) -> (
     earlier: [Step], note: [Step], wait: [Step]
   ) {
-    let turn: Turn = Turn(stage: stage, hosts: batch.map(\.host))
+    let turn: Batch = Batch(stage: stage, hosts: batch.map(\.host))
     return (earlier[turn] ?? [], notes[turn] ?? [], waits[turn] ?? [])
   }
 }
@@ -185,7 +186,7 @@ extension ObservedState {
     )
   }
 
-  var gateWarnings: [String] {
+  var healthCheckWarnings: [String] {
     cluster.hosts.map(\.name).compactMap { host -> String? in
       guard let baseline = baselines[host] else { return nil }
       guard skipped[host] == nil else {

@@ -10,7 +10,7 @@ package enum Impact: Sendable, Equatable {
   case listed
   case evictsPods
   /// Pods stay on a node that is about to be disrupted.
-  case leavesPods(Drain.Obstacle)
+  case leavesPods(Drain.Blocker)
   /// The step runs the user's command on this machine.
   case runs(String)
   case rebootsHosts
@@ -37,7 +37,7 @@ extension Step.Action {
       .deleteLostNodes, .endRestore, .leaveEtcd, .shareNodes, .deleteNode:
       .listed
     case .drain: .evictsPods
-    case .podsStay(let obstacle): .leavesPods(obstacle)
+    case .podsStay(let blocker): .leavesPods(blocker)
     case .awaitCommand(let command): .runs(command)
     case .updatePackages, .reboot: .rebootsHosts
     case .discardState: .rebuildsNodes

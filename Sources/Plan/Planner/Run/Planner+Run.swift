@@ -20,12 +20,12 @@ extension Planner {
     if intent == .startRestored { observedState = observedState.postponingRemovals() }
     var plan = differences(observedState, for: intent)
     // After a CA has expired, pods may work only when they have restarted.
-    let hasGates: Bool = intent == .up && !observedState.hasExpiredCA
-    if hasGates { plan.stages = HostHealthChecks.rolling(plan.stages, observedState) }
+    let hasHealthChecks: Bool = intent == .up && !observedState.hasExpiredCA
+    if hasHealthChecks { plan.stages = HostHealthChecks.rolling(plan.stages, observedState) }
     var order = RunOrder(observedState, plan.stages, isRestored: isRestored, after: earlier.last)
-    if hasGates {
-      order.gates = HostHealthChecks(observedState, plan.stages)
-      plan.warnings += observedState.gateWarnings
+    if hasHealthChecks {
+      order.healthChecks = HostHealthChecks(observedState, plan.stages)
+      plan.warnings += observedState.healthCheckWarnings
     }
     switch intent {
     case .reset:
@@ -65,7 +65,7 @@ extension Planner {
     }
     countMovingPods(of: &plan, observedState)
     if intent != .reset, !plan.isEmpty {
-      let meaning = PlanMeaning(plan, observedState)
+      let meaning = PlanSummary(plan, observedState)
       (plan.meaning, plan.newWorkers) = (meaning.lines, meaning.newWorkers)
     }
     try PreflightCheck.check(.plan, of: observedState, plan, for: intent)

@@ -66,7 +66,7 @@ package struct PreflightCheck: Sendable {
     Self(.hosts, [.up], PresetConflicts.versionFaults),
     Self(.hosts, changing) { ProfileChecks.storageFaults(of: $0.cluster, facts: $0.facts) },
     Self(.hosts, changing) { VirtualIPConflicts(cluster: $0.cluster, facts: $0.facts).faults },
-    Self(.hosts, changing) { $0.formerEndpointFaults },
+    Self(.hosts, changing) { $0.previousEndpointBlockers },
     Self(.hosts, [.renew, .admit], Renewal.clockFaults),
     Self(.hosts, changing.union([.renew]), KeyChecks.outdatedState),
     Self(.keys, [.reboot], KeyChecks.outdatedState),
@@ -90,7 +90,7 @@ package struct PreflightCheck: Sendable {
       KeyChecks.missingSecretsKey($0.cluster, facts: $0.facts, isKeyNew: $1.isSecretsKeyNew)
     },
     Self(.eks, changing, EKSChecks.clusterFaults),
-    Self(.runningCluster, unrestored, EstablishedChecks.clusterFaults),
+    Self(.runningCluster, unrestored, ImmutableSettingChecks.clusterFaults),
     // A lost node of the data may have had the address of a new host.
     Self(.runningCluster, [.startRestored]) {
       $0.running?.faults(of: $0.cluster, holders: []) ?? []
@@ -107,12 +107,12 @@ package struct PreflightCheck: Sendable {
     Self(.resources, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.resources, changing, PackageChecks.deadRepositoryFaults),
     Self(.resources, changing) { $0.hosts.flatMap(LinkageChecks.faults) },
-    Self(.resources, changing, EstablishedChecks.hostFaults),
+    Self(.resources, changing, ImmutableSettingChecks.hostFaults),
     Self(.resources, changing, SwitchChecks.spaceFaults),
     Self(.resources, changing, ContainerdChecks.sourceFaults),
-    Self(.resources, changing) { $0.hosts.flatMap(EstablishedChecks.folderFaults) },
+    Self(.resources, changing) { $0.hosts.flatMap(ImmutableSettingChecks.directoryBlockers) },
     Self(.resources, changing) { HandlerFiles($0.hosts).faults },
-    Self(.resources, [.up]) { list(TakeoverSnapshot($0).fault) },
+    Self(.resources, [.up]) { list(AdoptionSnapshot($0).fault) },
     Self(.resources, [.restore]) { $0.staticPodFaults },
     Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),

@@ -7,7 +7,7 @@ package import Spec
 package import Values
 
 /// A host that is reset, and leaves the cluster.
-package struct Departure: Sendable {
+package struct HostRemoval: Sendable {
   /// Which machine the state directory has under the host's name, and its `nodeIP`.
   package enum Holder: Sendable, Equatable {
     case unknown
@@ -35,12 +35,12 @@ package struct Departure: Sendable {
 
   /// A member keeps its recorded address until `up` has moved it to that of the spec.
   fileprivate var peerURLs: [String] {
-    var former: HostSpec = host
+    var previous: HostSpec = host
     if case .same(let address) = holder, facts.addresses.contains(address) {
-      former.nodeIP = address
+      previous.nodeIP = address
     }
     let taken: Set<IPAddress> = addressesOfOthers.subtracting(facts.addresses)
-    return [former, host].filter { !taken.contains($0.nodeIP) }.map { Etcd.peerURL(of: $0) }
+    return [previous, host].filter { !taken.contains($0.nodeIP) }.map { Etcd.peerURL(of: $0) }
       .distinct
   }
 
@@ -54,7 +54,7 @@ package struct Departure: Sendable {
   /// Failed user data leaves its boot script.
   fileprivate var holdsAnything: Bool {
     !manifest.isEmpty
-      || [HostScript.stateFolder, HostScript.bootScript].contains(where: facts.paths.contains)
+      || [HostScript.stateDirectory, HostScript.bootScript].contains(where: facts.paths.contains)
   }
 
   fileprivate var lines: [String] {
@@ -75,7 +75,7 @@ package struct Departure: Sendable {
 /// afterwards.
 package struct Removal {
   private let observedState: ObservedState
-  private let hosts: [Departure]
+  private let hosts: [HostRemoval]
 
   package init(_ observedState: ObservedState) {
     self.observedState = observedState
@@ -143,7 +143,7 @@ package struct Removal {
 
   /// Comes before new nodes start, because the hosts serve until the end of the run.
   var shareNodes: [Step] {
-    let listing: [Departure] = hosts.filter { departure in
+    let listing: [HostRemoval] = hosts.filter { departure in
       departure.manifest.contains { NodeLists.contains($0.id) }
     }
     return on(listing.map(\.host.name), .shareNodes)
@@ -164,11 +164,11 @@ package struct Removal {
   /// The data that is permanently lost with the hosts, and with the nodes of hosts that lose the
   /// role `worker`.
   var losses: [Loss] {
-    let former = observedState.disrupted.hosts(where: \.removesKubelet)
+    let previous = observedState.disrupted.hosts(where: \.removesKubelet)
     return hosts.map { Loss(wiping: $0.host.name, by: $0.manifest) }
-      + former.map { Loss(nodeOf: $0) }
+      + previous.map { Loss(nodeOf: $0) }
       + (observedState.moves?.strandedVolumes ?? [])
-      + (observedState.nodes == nil ? former : []).map {
+      + (observedState.nodes == nil ? previous : []).map {
         Loss(.strandedVolume, "local volumes of \($0)", detail: "if any: the API does not answer")
       }
   }
@@ -187,7 +187,7 @@ package struct Removal {
       hasMembersElsewhere
       ? Failure(
         .state,
-        "the spec has etcd only on \(names), but \(observedState.stateFolder) has it on other machines",
+        "the spec has etcd only on \(names), but \(observedState.stateDirectory) has it on other machines",
         why: "if the directory is outdated, this would delete the only data and snapshots",
         remedy: "use the newest spec and state directory; only if the cluster has been restored "
           + "elsewhere and works there, run `systemctl stop etcd && rm -r /var/lib/etcd/member` "
@@ -224,8 +224,8 @@ package struct Removal {
     let loss: String =
       "no other host has etcd: the cluster loses everything in its API"
       + (isPart ? ", and stops on the other hosts too" : "")
-    let areFormer: Bool = hasMembersElsewhere && !hosts.contains(where: \.facts.holdsEtcdData)
-    return [areFormer ? nil : loss, snapshots].compactMap(\.self)
+    let arePrevious: Bool = hasMembersElsewhere && !hosts.contains(where: \.facts.holdsEtcdData)
+    return [arePrevious ? nil : loss, snapshots].compactMap(\.self)
   }
 
   private var apiWarnings: [String] {
@@ -242,7 +242,7 @@ package struct Removal {
     }
   }
 
-  private func consequences(_ departure: Departure, isDrained: Bool) -> [String] {
+  private func consequences(_ departure: HostRemoval, isDrained: Bool) -> [String] {
     var lines = hasMember(departure) ? ["its etcd member; the other members continue"] : []
     if let node = node(of: departure) {
       lines.append(
@@ -255,7 +255,7 @@ package struct Removal {
       lines.append("the machine at \(address) has taken its name, and stays in the cluster")
     }
     if let own = observedState.authority, let trusted = departure.facts.clusterCA, trusted != own {
-      lines.append("warning: it has the CA of a cluster other than \(observedState.stateFolder)")
+      lines.append("warning: it has the CA of a cluster other than \(observedState.stateDirectory)")
     }
     return lines
   }
@@ -282,13 +282,13 @@ package struct Removal {
   }
 
   /// A host that has lost the role in the spec keeps its member until `up` runs.
-  private func hasMember(_ departure: Departure) -> Bool {
+  private func hasMember(_ departure: HostRemoval) -> Bool {
     keepsData && (departure.host.roles.contains(.etcd) || departure.facts.holdsEtcdData)
       && departure.holder != .successor(departure.host.nodeIP) && !departure.peerURLs.isEmpty
   }
 
   /// Returns the node to delete, and in EKS the last part of its provider ID.
-  private func node(of departure: Departure) -> (name: String, machine: String?)? {
+  private func node(of departure: HostRemoval) -> (name: String, machine: String?)? {
     let (name, now, known) = (departure.host.name, departure.facts, departure.recorded)
     guard let eks = observedState.cluster.controlPlane.eks else {
       let continues = keepsData && !staying(.controlPlane).isEmpty && !departure.isReplaced

@@ -22,7 +22,7 @@ package enum Renewal {
       return host
     }
     var cluster: ClusterSpec = observedState.cluster
-    cluster.upgrade.between = BetweenSpec()
+    cluster.upgrade.between = RolloutChecksSpec()
     return observedState.with(cluster).with(hosts: hosts)
   }
 
@@ -40,10 +40,10 @@ package enum Renewal {
         files.append(file)
       case .unit(var unit):
         let found = host.observed[unit.id]?.attributes ?? [:]
-        var stamp = UnitConfigHash(found["stamp"])
+        var configHash = UnitConfigHash(found["stamp"])
         let used = files.filter { (unit.dependsOn + unit.follows).contains($0.id) }
-        for file in used { stamp.noteOriginal(of: file, host.observed[file.id]) }
-        unit.renewedStamp = stamp
+        for file in used { configHash.noteOriginal(of: file, host.observed[file.id]) }
+        unit.renewedConfigHash = configHash
         renewed.desired[index].resource = .unit(unit)
         if let change = change(of: unit, found, for: used) { renewed.changes.append(change) }
       default: continue
@@ -57,7 +57,7 @@ package enum Renewal {
   {
     let runs = found["active"] == "active"
     let isDue = files.contains { !runs || unit.dependsOn.contains($0.id) }
-    guard isDue || unit.renewedStamp?.isPending == true else { return nil }
+    guard isDue || unit.renewedConfigHash?.isPending == true else { return nil }
     return Change(
       id: unit.id,
       action: runs ? .restart : .start,

@@ -6,19 +6,19 @@ import Spec
 
 /// The order of a run.
 ///
-/// `RunParts`, `Transfers`, `EtcdPlan`, `Drains`, `HostHealthChecks` and `Removal` say which hosts each step
-/// is for.
+/// `RunTargets`, `Transfers`, `EtcdPlan`, `Drains`, `HostHealthChecks` and `Removal` say which
+/// hosts each step is for.
 struct RunOrder {
   private let observedState: ObservedState
   private let stages: [PlannedStage]
-  private let parts: RunParts
+  private let parts: RunTargets
   private let transfers: Transfers
   private let drains: Drains
   /// Whether the plan follows a restore.
   private let isRestored: Bool
   /// The waits that the previous plan has left to this one.
   private var inherited: [Step] = []
-  var gates: HostHealthChecks = HostHealthChecks()
+  var healthChecks: HostHealthChecks = HostHealthChecks()
 
   init(
     _ observedState: ObservedState,
@@ -27,7 +27,7 @@ struct RunOrder {
     after last: ClusterPlan? = nil
   ) {
     (self.observedState, self.stages, self.isRestored) = (observedState, stages, isRestored)
-    parts = RunParts(observedState: observedState, stages: stages)
+    parts = RunTargets(observedState: observedState, stages: stages)
     transfers = Transfers(observedState: observedState, stages: stages)
     drains = Drains(observedState)
     for case .postpone(let waits, _) in (last?.steps ?? []).map(\.action) { inherited += waits }
@@ -59,7 +59,7 @@ struct RunOrder {
     if !postpones {
       awaitEndpoint
       lastNodeWaits
-      gates.last
+      healthChecks.last
       Step.Action.wait(.rolledOut)
       parts.awaitUncheckedServices
     }
@@ -75,7 +75,7 @@ struct RunOrder {
     awaitEndpoint
     inherited
     on(isRestored ? observedState.workers : parts.mayBeRejected, .wait(.ready))
-    gates.last
+    healthChecks.last
     Step.Action.wait(.rolledOut)
     parts.awaitUncheckedServices
     parts.endRestore
@@ -170,13 +170,13 @@ struct RunOrder {
     let disturbed: [String] = batch.hosts { $0.restartsKubelet || drained.contains($0.host) }
     // After a CA has expired, pods may work only when they have restarted, which comes later.
     let pods: [String] = observedState.hasExpiredCA ? [] : disturbed
-    let gate = gates.steps(for: batch, in: stage)
-    gate.earlier
+    let healthCheck = healthChecks.steps(for: batch, in: stage)
+    healthCheck.earlier
     // An earlier run may have left the other servers broken.
     if stage == .controlPlane, batch.contains(where: \.removesAPIServer) { parts.awaitServers }
     drain.before
     on(hosts.filter { nodes.contains($0) || pods.contains($0) }, .noteHealth)
-    gate.note
+    healthCheck.note
     observedState.etcd?.steps(before: batch, in: stage)
     if stage == .workers { on(hosts, .record(.changing)) }
     on(losingProxy, .record(.losingProxy))
@@ -192,7 +192,7 @@ struct RunOrder {
     if stage == .workers {
       on(batch.hosts(where: \.renewsCredentials), .wait(.credentialsAccepted))
     }
-    gate.wait
+    healthCheck.wait
     drain.after
     on(pods, .wait(.podsReady))
   }

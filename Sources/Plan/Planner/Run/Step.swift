@@ -30,7 +30,7 @@ package struct Step: Sendable, Equatable {
     /// Fails unless the pods have left.
     case drain(Drain)
     /// A no-op in place of a drain.
-    case podsStay(Drain.Obstacle)
+    case podsStay(Drain.Blocker)
     /// Notes which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
     case noteHealth
     /// Counts the ready pods of the workloads on these nodes, for `podsReady` or `podsMoved`.
@@ -38,7 +38,7 @@ package struct Step: Sendable, Equatable {
     /// Unless it is a repair, it first waits for the pods that an earlier run has stopped
     /// elsewhere.
     case noteReplicas(isRepair: Bool)
-    /// Records the hosts' health in the state directory, for the condition `noWorse`.
+    /// Records the hosts' health in the state directory, for the condition `noRegression`.
     case noteBaseline(Baseline.Change)
     /// Stops the services of nodes and discards their state. The next `change` starts them.
     case discardState
@@ -94,7 +94,7 @@ package struct Step: Sendable, Equatable {
     case proxySynced = "kube-proxy has synced"
     case servicesWork = "services work without kube-proxy"
     case credentialsAccepted = "EKS accepts the credentials"
-    case noWorse = "it passes its health check"
+    case noRegression = "it passes its health check"
     case podsReady = "the pods are ready again"
     case podsMoved = "the moved pods are ready"
     case rolledOut = "all workloads are rolled out"
@@ -149,7 +149,7 @@ extension Step: Encodable {
     case .leaveEtcd: ("leaveEtcd", "remove the member from etcd")
     case .cordon: ("cordon", "cordon")
     case .drain: ("drain", "drain")
-    case .podsStay(let obstacle): ("podsStay", "pods stay, because \(obstacle.rawValue)")
+    case .podsStay(let blocker): ("podsStay", "pods stay, because \(blocker.rawValue)")
     case .discardState:
       ("discardState", "discard the state of the runtime, kubelet and pod network")
     case .change: ("change", "change")

@@ -78,7 +78,7 @@ extension RunningCluster {
 }
 
 /// An etcd binary that a plan installs on a member of a running cluster.
-struct NewEtcd {
+struct EtcdBinaryChange {
   /// The release that the member runs, or else the oldest release of the other members.
   let old: KubernetesVersion
   /// The new release, which may differ from the spec's if the binary comes from a directory.
@@ -87,8 +87,8 @@ struct NewEtcd {
 }
 
 extension ObservedState {
-  var newEtcd: [NewEtcd] {
-    var all: [NewEtcd] = []
+  var newEtcd: [EtcdBinaryChange] {
+    var all: [EtcdBinaryChange] = []
     for host in hosts {
       guard let old = running?.etcd[host.host] ?? running?.etcd.values.min() else { continue }
       for case .binary(let file) in host.desired.map(\.resource) where file.path.hasSuffix("/etcd")
@@ -97,7 +97,9 @@ extension ObservedState {
         guard let change = host.changes.first(where: { $0.id == file.id }),
           known != nil || change.action == .update
         else { continue }
-        all.append(NewEtcd(old: old, new: known ?? Etcd.version(for: cluster), source: file.source))
+        all.append(
+          EtcdBinaryChange(old: old, new: known ?? Etcd.version(for: cluster), source: file.source)
+        )
       }
     }
     return all

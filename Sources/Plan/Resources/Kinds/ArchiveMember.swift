@@ -26,7 +26,7 @@ package struct ArchiveMember: Sendable, Equatable, Codable {
   package var key: Digest { Digest(of: "\(archive)\0\(path)") }
 
   /// The host's record; transfers.sh writes it.
-  var record: String { "\(HostScript.stateFolder)/seals/member-\(key)" }
+  var record: String { "\(HostScript.stateDirectory)/seals/member-\(key)" }
 }
 
 extension Binary {

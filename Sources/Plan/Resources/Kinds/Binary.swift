@@ -67,7 +67,7 @@ extension Binary: HostResource {
   ///
   /// It saves hashing hundreds of MiB at every plan, which takes seconds.
   static func seal(of path: String) -> String {
-    "\(HostScript.stateFolder)/seals/\(Digest(of: path).short)"
+    "\(HostScript.stateDirectory)/seals/\(Digest(of: path).short)"
   }
 
   package func observe(as label: String, in script: inout ObservationScript) {

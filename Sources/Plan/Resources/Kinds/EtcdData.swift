@@ -6,11 +6,11 @@ package import Values
 /// with.
 package struct EtcdData: Sendable, Equatable {
   /// The directory that the other service uses.
-  package var folder: String
+  package var directory: String
   package var reason: String
 
-  package init(folder: String, reason: String) {
-    self.folder = folder
+  package init(directory: String, reason: String) {
+    self.directory = directory
     self.reason = reason
   }
 }
@@ -19,14 +19,17 @@ extension EtcdData: HostResource {
   package static let kind = "etcd-data"
   private static let home = "/var/lib/etcd"
 
-  package var id: ResourceID { ResourceID(kind: Self.kind, name: folder) }
-  package var fingerprint: Digest { Digest(of: folder) }
+  package var id: ResourceID { ResourceID(kind: Self.kind, name: directory) }
+  package var fingerprint: Digest { Digest(of: directory) }
 
   /// Observes nothing, because the host's facts show whether the data exists.
   package func observe(as label: String, in script: inout ObservationScript) {}
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
-    change(.remove, folder == Self.home ? "belongs to etcd's own user" : "linked from \(Self.home)")
+    change(
+      .remove,
+      directory == Self.home ? "belongs to etcd's own user" : "linked from \(Self.home)"
+    )
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {

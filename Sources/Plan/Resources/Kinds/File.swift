@@ -23,7 +23,7 @@ package struct File: Sendable, Equatable {
   /// Contents with the same effect, which a host may keep.
   ///
   /// This way, a new format restarts no service of an existing cluster.
-  package var former: [Content] = []
+  package var previous: [Content] = []
   /// A more permissive mode that a host may keep, because a non-root process may read the file.
   package var previousMode: FileMode?
   /// Whether the file contains a certificate that Kubewright renews, or its key.
@@ -131,7 +131,7 @@ extension File: HostResource {
 
   /// Returns the file with its previous contents and mode, if the host still has these.
   package func keeping(_ observed: Observation?) -> File {
-    let kept = former.first { observed?["sha256"] == Self.digest(of: $0).hex }
+    let kept = previous.first { observed?["sha256"] == Self.digest(of: $0).hex }
     var file = self
     if let kept { file.content = kept }
     if let previousMode, observed?["mode"] == previousMode.description { file.mode = previousMode }

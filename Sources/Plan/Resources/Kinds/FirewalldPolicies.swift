@@ -20,16 +20,16 @@ extension FirewalldPolicies: HostResource {
   package static let kind = "firewalld"
 
   /// The directory with the administrator's policies.
-  package static let folder = "/etc/firewalld/policies"
+  package static let directory = "/etc/firewalld/policies"
 
   package var id: ResourceID { ResourceID(kind: Self.kind, name: "policies") }
   package var fingerprint: Digest { Digest(of: names.joined(separator: "\0")) }
   package var manifestFields: [String] { names.map { "policy=\($0)" } }
 
-  private static let seal = "\(HostScript.stateFolder)/seals/firewalld"
+  private static let seal = "\(HostScript.stateDirectory)/seals/firewalld"
 
   private var files: [ResourceID] {
-    names.map { ResourceID(kind: File.kind, name: "\(Self.folder)/\($0).xml") }
+    names.map { ResourceID(kind: File.kind, name: "\(Self.directory)/\($0).xml") }
   }
 
   package func observe(as label: String, in script: inout ObservationScript) {
@@ -58,7 +58,7 @@ extension FirewalldPolicies: HostResource {
 
   /// Removes the files first, so that firewalld drops the policies when it reloads.
   package static func removal(of entry: ManifestEntry) -> String {
-    let files = entry.values("policy").map { "\(folder)/\($0).xml" }
+    let files = entry.values("policy").map { "\(directory)/\($0).xml" }
     return "rm -f \(Shell.command(files + [seal])) || return 1\n"
       + "[ \"$(systemctl is-active firewalld.service 2>/dev/null)\" != active ] || reload_firewalld "
       + "|| return 1\n"

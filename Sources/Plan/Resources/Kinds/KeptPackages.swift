@@ -16,7 +16,7 @@ package struct KeptPackages: Sendable, Equatable {
   package init?(_ packages: [Package]) {
     guard let manager = packages.first?.manager else { return nil }
     self.manager = manager
-    self.packages = packages.map { "\($0.name)/\($0.program ?? "-")" }
+    self.packages = packages.map { "\($0.name)/\($0.binary ?? "-")" }
   }
 
   private var list: String { packages.joined(separator: " ") }

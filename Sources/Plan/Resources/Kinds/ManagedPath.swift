@@ -21,14 +21,14 @@ struct ManagedPath {
   private var temporary: String { "\(parent)/.kubewright-\(Digest(of: path).short)" }
 
   /// The copy of the file that was there before Kubewright.
-  var kept: String { "\(HostScript.stateFolder)/prior/\(Digest(of: path).short)" }
+  var kept: String { "\(HostScript.stateDirectory)/prior/\(Digest(of: path).short)" }
 
   /// The directories with unit files; systemd must reload after changes there.
-  private static let unitFolders = [
+  private static let unitDirectories = [
     "/etc/systemd/system/", "/usr/lib/systemd/system/", "/lib/systemd/system/",
   ]
 
-  private var isUnitFile: Bool { Self.unitFolders.contains { path.hasPrefix($0) } }
+  private var isUnitFile: Bool { Self.unitDirectories.contains { path.hasPrefix($0) } }
 
   /// The statement that sets `$temp` to the name of a new file.
   var fresh: String { "fresh \(Shell.command([path, temporary])) || return 1\n" }

@@ -12,8 +12,8 @@ package struct Package: Sendable, Equatable {
   package var manager: String
   /// A command that makes the package unnecessary if the host has it, because installing the
   /// distribution's package could remove another vendor's.
-  package var program: String?
-  /// Whether an earlier package may bring `program`, in which case this one may not even exist.
+  package var binary: String?
+  /// Whether an earlier package may bring `binary`, in which case this one may not even exist.
   package var isFallback = false
   /// A kernel module that this RPM provides; if the running kernel lacks it, the version for that
   /// kernel is installed.
@@ -29,7 +29,7 @@ package struct Package: Sendable, Equatable {
   package init(
     name: String,
     manager: String,
-    program: String? = nil,
+    binary: String? = nil,
     repository: String? = nil,
     idle: String? = nil,
     upgrade: PackageUpgrade? = nil,
@@ -37,7 +37,7 @@ package struct Package: Sendable, Equatable {
   ) {
     self.name = name
     self.manager = manager
-    self.program = program
+    self.binary = binary
     self.repository = repository
     self.idle = idle
     self.upgrade = upgrade
@@ -55,26 +55,26 @@ package struct Package: Sendable, Equatable {
 package struct PackageUpgrade: Sendable, Equatable {
   package var minor: Minor
   /// The path of the binary, which prints its release if it is called with `--version`.
-  package var program: String
-  package var programMinor: Minor
+  package var binary: String
+  package var binaryMinor: Minor
 
-  package init(minor: Minor, program: String, programMinor: Minor) {
+  package init(minor: Minor, binary: String, binaryMinor: Minor) {
     self.minor = minor
-    self.program = program
-    self.programMinor = programMinor
+    self.binary = binary
+    self.binaryMinor = binaryMinor
   }
 
   /// Returns the minor that the package has, if the upgrade is due.
   ///
   /// `versions` are the package's version and the output of the binary, such as
   /// `1.36.2-1.1 Kubernetes v1.36.4`.
-  func former(in versions: String) -> Minor? {
+  func previous(in versions: String) -> Minor? {
     let words = versions.split(separator: " ")
     guard words.count > 1, let first = words.first, let last = words.last,
-      let former = Self.minor(of: first), former < minor,
-      let programFormer = Self.minor(of: last), programFormer < programMinor
+      let previous = Self.minor(of: first), previous < minor,
+      let previousBinaryMinor = Self.minor(of: last), previousBinaryMinor < binaryMinor
     else { return nil }
-    return former
+    return previous
   }
 
   /// Returns the minor of a version such as `v1.36.4`, `1.36.2-1.1` or `1:1.36.2~rc1`.
@@ -108,13 +108,13 @@ extension Package: HostResource {
       return
     }
     script.add(
-      [label, name, program ?? "-"],
+      [label, name, binary ?? "-"],
       to: "packages_\(family)",
       definedBy: Self.observing
     )
     if let upgrade {
       script.add(
-        [label, name, upgrade.program],
+        [label, name, upgrade.binary],
         to: "versions_\(family)",
         definedBy: Self.observing
       )
@@ -129,8 +129,10 @@ extension Package: HostResource {
     guard observed.exists else {
       return change(.create, "install with \(manager)" + (isFallback ? ", if it is needed" : ""))
     }
-    guard let upgrade, let former = upgrade.former(in: observed["value"] ?? "") else { return nil }
-    return change(.update, "\(former) -> \(upgrade.minor)")
+    guard let upgrade, let previous = upgrade.previous(in: observed["value"] ?? "") else {
+      return nil
+    }
+    return change(.update, "\(previous) -> \(upgrade.minor)")
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {
@@ -138,7 +140,7 @@ extension Package: HostResource {
       "leaving=\(Shell.quote(context.leavingPackages.joined(separator: " ")))\n" + preparation
     if change.action == .update, let upgrade {
       let words = [
-        manager, name, upgrade.minor.description, upgrade.program, upgrade.programMinor.description,
+        manager, name, upgrade.minor.description, upgrade.binary, upgrade.binaryMinor.description,
       ]
       return start + "upgrade_\(family) \(Shell.command(words)) || return 1\n"
     }
@@ -147,7 +149,7 @@ extension Package: HostResource {
     // The first step installs the whole batch, which saves time. Packages of a repository that
     // comes later are in another batch, because a single missing package makes the whole run fail.
     let names = [name] + (context.packages[batch] ?? []).filter { $0 != name }
-    let skip = program.map { "! command -v \(Shell.quote($0)) || return 0\n" }
+    let skip = binary.map { "! command -v \(Shell.quote($0)) || return 0\n" }
     return (isFallback ? skip ?? "" : "") + mask + start
       + "install_\(family) \(Shell.command([manager] + names)) || return 1\n"
   }

@@ -26,7 +26,7 @@ extension RPMKey: HostResource {
   package static let functions: [String] =
     Package.functions + [Shell.library(PackageResources.rpm_keys_sh)]
 
-  private static let seal: String = "\(HostScript.stateFolder)/seals/rpm-key"
+  private static let seal: String = "\(HostScript.stateDirectory)/seals/rpm-key"
   private static let observing: String = Shell.library(PackageResources.observe_seals_sh)
 
   package var id: ResourceID { ResourceID(kind: Self.kind, name: name) }

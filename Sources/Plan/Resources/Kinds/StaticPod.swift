@@ -5,11 +5,11 @@ package import Values
 /// A kubeadm static pod that is removed because a service now runs its component.
 package struct StaticPod: Sendable, Equatable {
   /// The name of its component and of its manifest, such as `kube-apiserver`.
-  package var program: String
+  package var binary: String
   package var reason: String
 
-  package init(program: String, reason: String) {
-    self.program = program
+  package init(binary: String, reason: String) {
+    self.binary = binary
     self.reason = reason
   }
 }
@@ -17,8 +17,8 @@ package struct StaticPod: Sendable, Equatable {
 extension StaticPod: HostResource {
   package static let kind = "static-pod"
 
-  package var id: ResourceID { ResourceID(kind: Self.kind, name: program) }
-  package var fingerprint: Digest { Digest(of: program) }
+  package var id: ResourceID { ResourceID(kind: Self.kind, name: binary) }
+  package var fingerprint: Digest { Digest(of: binary) }
 
   /// Observes nothing, because the host's facts show whether the pod exists.
   package func observe(as label: String, in script: inout ObservationScript) {}

@@ -42,7 +42,7 @@ package struct Unit: Sendable, Equatable {
   package var awaiting: String?
   /// The host's configuration hash with the notes of this renewal; nil in other runs, which make a
   /// new one.
-  package var renewedStamp: UnitConfigHash?
+  package var renewedConfigHash: UnitConfigHash?
   package var reason: String
 
   package init(
@@ -81,26 +81,28 @@ extension Unit: HostResource {
   /// reads only then, and another of the files that it reads again.
   ///
   /// Of a dependency that is not a resource of the host, only the name counts.
-  package func stamp(_ fingerprints: [ResourceID: Digest]) -> String {
-    guard var renewed = renewedStamp else {
-      return startStamp(of: dependsOn, fingerprints) + rereadStamp
+  package func configHash(_ fingerprints: [ResourceID: Digest]) -> String {
+    guard var renewed = renewedConfigHash else {
+      return startConfigHash(of: dependsOn, fingerprints) + rereadConfigHash
     }
     renewed.isPending = false
     return renewed.text
   }
 
   /// Whether the unit has last started or reloaded with files that have these fingerprints.
-  package func hasRead(_ fingerprints: [ResourceID: Digest], by stamp: UnitConfigHash) -> Bool {
-    let before = stamp.beforeRenewals(fingerprints, of: dependsOn)
-    return stamp.start == startStamp(of: dependsOn, before) + rereadStamp
+  package func hasRead(_ fingerprints: [ResourceID: Digest], by configHash: UnitConfigHash) -> Bool
+  {
+    let before = configHash.beforeRenewals(fingerprints, of: dependsOn)
+    return configHash.start == startConfigHash(of: dependsOn, before) + rereadConfigHash
   }
 
-  private func startStamp(of ids: [ResourceID], _ fingerprints: [ResourceID: Digest]) -> String {
+  private func startConfigHash(of ids: [ResourceID], _ fingerprints: [ResourceID: Digest]) -> String
+  {
     Digest(of: ids.sorted().map { "\($0)\0\(fingerprints[$0]?.hex ?? "")\n" }.joined()).hex
   }
 
   /// Empty, or `-` and a digest.
-  private var rereadStamp: String {
+  private var rereadConfigHash: String {
     rereads.isEmpty
       ? "" : "-\(Digest(of: rereads.map { "\($0.path)\0\(Digest(of: $0.bytes))\n" }.joined()))"
   }
@@ -112,12 +114,16 @@ extension Unit: HostResource {
   }
 
   /// Returns the file with the configuration hash of the unit's last successful start.
-  static func stampFile(of name: String) -> String {
-    "\(HostScript.stateFolder)/stamps/\(Token.encode(name))"
+  static func configHashFile(of name: String) -> String {
+    "\(HostScript.stateDirectory)/stamps/\(Token.encode(name))"
   }
 
   package func observe(as label: String, in script: inout ObservationScript) {
-    script.add([label, name, Self.stampFile(of: name)], to: "units", definedBy: Self.observing)
+    script.add(
+      [label, name, Self.configHashFile(of: name)],
+      to: "units",
+      definedBy: Self.observing
+    )
     if let check { script.add([label, name, check], to: "units_held", definedBy: Self.checking) }
   }
 
@@ -132,16 +138,16 @@ extension Unit: HostResource {
     guard changed.isEmpty else { return change(action, dueTo) }
     // A unit that reads no managed files needs no restart after somebody else started it.
     let found = UnitConfigHash(observed["stamp"])
-    let stamp = found.start
+    let configHash = found.start
     let before = found.beforeRenewals(context.fingerprints, of: dependsOn + follows)
     // Until December 2026, configuration hashes also covered the files that the service reloads
     // automatically.
     let isStarted =
       hasRead(context.fingerprints, by: found)
-      || !rereads.isEmpty && stamp?.hasPrefix(startStamp(of: dependsOn, before)) == true
-      || !follows.isEmpty && stamp == startStamp(of: dependsOn + follows, before)
+      || !rereads.isEmpty && configHash?.hasPrefix(startConfigHash(of: dependsOn, before)) == true
+      || !follows.isEmpty && configHash == startConfigHash(of: dependsOn + follows, before)
     if !dependsOn.isEmpty, !isStarted || found.isPending {
-      let never = stamp == nil
+      let never = configHash == nil
       return change(
         action,
         never
@@ -155,7 +161,8 @@ extension Unit: HostResource {
     }
     let reread = rereads.map(\.id)
     let isReread =
-      stamp?.hasSuffix(rereadStamp) == true && !reread.contains(where: context.changed.contains)
+      configHash?.hasSuffix(rereadConfigHash) == true
+      && !reread.contains(where: context.changed.contains)
     guard reread.isEmpty || isReread else { return change(.reload, "for " + Self.list(reread)) }
     // An old systemd loads an init script without a unit file, and reports no state for it.
     let isInitScript = observed.exists && observed["enabled"] == ""
@@ -185,11 +192,14 @@ extension Unit: HostResource {
       case .restart: "restart"
       case .reload: "reload-or-restart"
       // A unit that is just starting may have read the previous certificates.
-      case .start where renewedStamp != nil: "restart"
+      case .start where renewedConfigHash != nil: "restart"
       case .create, .update, .start, .remove: "start"
       }
     let words =
-      [name, verb, String(startTimeout), Self.stampFile(of: name), stamp(context.fingerprints)]
+      [
+        name, verb, String(startTimeout), Self.configHashFile(of: name),
+        configHash(context.fingerprints),
+      ]
       + (waitsByRestarting ? ["patient"] : [])
     // Only this step needs the functions, so the step defines them.
     let ending = proxyMode.map {
@@ -201,7 +211,7 @@ extension Unit: HostResource {
 
   package static func removal(of entry: ManifestEntry) -> String {
     let prior = returns(entry) ? entry["@prior"] : nil
-    let words = [entry.id.name, stampFile(of: entry.id.name), prior ?? "-"]
+    let words = [entry.id.name, configHashFile(of: entry.id.name), prior ?? "-"]
     let ending = entry.id.name == "kube-proxy.service" ? "\(proxyRules)\nend_proxy\n" : ""
     return "remove_unit \(Shell.command(words)) || return 1\n" + ending
   }

@@ -58,7 +58,7 @@ extension ApplyRequest {
   ///
   /// The script sets them before the first step, so that the next run restarts the units if this
   /// one is interrupted.
-  package var interimStamps: [(unit: ResourceID, stamp: String?)] {
+  package var interimConfigHashes: [(unit: ResourceID, configHash: String?)] {
     let changed = Set(changes.map(\.id))
     let updated = Set(changes.filter { $0.action == .update }.map(\.id))
     var renewed: Set<ResourceID> = []
@@ -68,16 +68,16 @@ extension ApplyRequest {
     return desired.compactMap { resource in
       guard case .unit(let unit) = resource else { return nil }
       let restarts = unit.restartsFor.contains(where: changed.contains)
-      var stamp = unit.renewedStamp ?? UnitConfigHash(nil)
-      guard restarts || stamp.start != nil && unit.follows.contains(where: changed.contains)
+      var configHash = unit.renewedConfigHash ?? UnitConfigHash(nil)
+      guard restarts || configHash.start != nil && unit.follows.contains(where: changed.contains)
       else { return nil }
       // `up` renews too, and a timer must finish that.
       let isRenewed =
-        unit.renewedStamp != nil
+        unit.renewedConfigHash != nil
         || !renewed.isDisjoint(with: unit.dependsOn)
           && changes.contains { $0.id == unit.id && $0.action == .restart }
-      stamp.isPending = stamp.isPending || restarts
-      return (unit.id, isRenewed ? stamp.text : nil)
+      configHash.isPending = configHash.isPending || restarts
+      return (unit.id, isRenewed ? configHash.text : nil)
     }
   }
 }

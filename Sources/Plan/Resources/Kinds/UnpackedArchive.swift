@@ -8,29 +8,29 @@ package import Values
 /// It is replaced as a whole. A file in it names the archive; Kubewright neither replaces nor
 /// removes a directory without that file.
 package struct UnpackedArchive: Sendable, Equatable {
-  package var folder: String
+  package var directory: String
   /// The archive's path on the host; a `Binary` installs it.
   package var archive: String
   package var digest: Digest
   /// The directory in the archive that has the files: `opt/kata`, or `.` for all.
   package var top: String
-  /// The binaries that the directory must contain, relative to `folder`.
-  package var programs: [String]
+  /// The binaries that the directory must contain, relative to `directory`.
+  package var binaries: [String]
   package var reason: String
 
   package init(
-    folder: String,
+    directory: String,
     archive: String,
     digest: Digest,
     top: String,
-    programs: [String],
+    binaries: [String],
     reason: String
   ) {
-    self.folder = folder
+    self.directory = directory
     self.archive = archive
     self.digest = digest
     self.top = top
-    self.programs = programs
+    self.binaries = binaries
     self.reason = reason
   }
 
@@ -51,12 +51,12 @@ extension UnpackedArchive: HostResource {
     ManagedPath.functions, Shell.library(PackageResources.archives_sh),
   ]
 
-  package var id: ResourceID { ResourceID(kind: Self.kind, name: folder) }
-  package var fingerprint: Digest { Digest(of: "\(folder)\0\(digest)") }
+  package var id: ResourceID { ResourceID(kind: Self.kind, name: directory) }
+  package var fingerprint: Digest { Digest(of: "\(directory)\0\(digest)") }
 
   package func observe(as label: String, in script: inout ObservationScript) {
-    for program in programs {
-      script.add([label, folder, program], to: "unpacked", definedBy: Self.observing)
+    for binary in binaries {
+      script.add([label, directory, binary], to: "unpacked", definedBy: Self.observing)
     }
   }
 
@@ -68,7 +68,7 @@ extension UnpackedArchive: HostResource {
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {
-    "unpack \(Shell.command([folder, archive, digest.hex, top] + programs)) || return 1\n"
+    "unpack \(Shell.command([directory, archive, digest.hex, top] + binaries)) || return 1\n"
   }
 
   package static func removal(of entry: ManifestEntry) -> String {

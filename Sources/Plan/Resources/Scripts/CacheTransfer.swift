@@ -8,7 +8,7 @@ package import Values
 package enum CacheTransfer {
   private static let functions =
     [PackageResources.environment_sh, PackageResources.sha256_sh, PackageResources.transfers_sh]
-    .map { Shell.library($0) + "\n" }.joined() + "cache=\(HostScript.stateFolder)/cache\n"
+    .map { Shell.library($0) + "\n" }.joined() + "cache=\(HostScript.stateDirectory)/cache\n"
 
   // MARK: Downloads
 

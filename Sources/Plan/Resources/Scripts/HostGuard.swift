@@ -24,9 +24,10 @@ package struct HostGuard: Sendable, Equatable {
   package static let opening: String = "\n# The guarded script begins.\n"
   package static let closing: String = "\n# The guarded script ends.\n"
 
-  private static let flash: String = FlashImage.mountPoint + HostScript.stateFolder
+  private static let flash: String = FlashImage.mountPoint + HostScript.stateDirectory
   private static let library: String =
-    "state=\(HostScript.stateFolder) flash=\(flash)\n" + Shell.library(PackageResources.identity_sh)
+    "state=\(HostScript.stateDirectory) flash=\(flash)\n"
+    + Shell.library(PackageResources.identity_sh)
 
   private let cluster: String
   private let owner: Digest?

@@ -42,17 +42,19 @@ extension HostScript {
       functions: steps.functions,
       definitions: listing.text + steps.definitions,
       home: StateLocation(in: request.desired),
-      main: listing.call + setting(request.interimStamps) + steps.calls(by: "step")
+      main: listing.call + setting(request.interimConfigHashes) + steps.calls(by: "step")
     ).text
   }
 
   /// Returns the statements that remove and write configuration hashes.
-  private static func setting(_ stamps: [(unit: ResourceID, stamp: String?)]) -> String {
-    let stale = stamps.filter { $0.stamp == nil }.map { Unit.stampFile(of: $0.unit.name) }
+  private static func setting(_ configHashes: [(unit: ResourceID, configHash: String?)]) -> String {
+    let stale = configHashes.filter { $0.configHash == nil }.map {
+      Unit.configHashFile(of: $0.unit.name)
+    }
     var text = stale.isEmpty ? "" : "  rm -f \(Shell.command(stale)) || exit 1\n"
-    for case (let unit, let stamp?) in stamps {
-      let file = Shell.quote(Unit.stampFile(of: unit.name))
-      text += "  printf '%s\\n' \(Shell.quote(stamp)) >\(file).new || exit 1\n"
+    for case (let unit, let configHash?) in configHashes {
+      let file = Shell.quote(Unit.configHashFile(of: unit.name))
+      text += "  printf '%s\\n' \(Shell.quote(configHash)) >\(file).new || exit 1\n"
       text += "  mv -f \(file).new \(file) || exit 1\n"
     }
     return text

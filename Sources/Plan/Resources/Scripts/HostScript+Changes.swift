@@ -49,10 +49,10 @@ extension HostScript {
 
   /// Returns what is different when a host that has `old` gets `new`.
   package static func changes(from old: [Resource], to new: [Resource]) -> [Change] {
-    let former = Dictionary(old.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
+    let previous = Dictionary(old.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
     let new = new.map { resource in
-      guard case .file(let file) = resource, case .file(let old) = former[resource.id],
-        file.former.contains(old.content)
+      guard case .file(let file) = resource, case .file(let old) = previous[resource.id],
+        file.previous.contains(old.content)
       else { return resource }
       return .file(old)
     }
@@ -63,13 +63,13 @@ extension HostScript {
     }
     return removals
       + new.compactMap { resource in
-        switch (former[resource.id], resource) {
+        switch (previous[resource.id], resource) {
         case (_, .binary(let binary)) where binary.isKept: return nil
         case (nil, _): return resource.body.change(.create, "new")
         case (.binary(let old), .binary(let new)) where old.fingerprint != new.fingerprint:
           return new.installation(.update, "another release")
         case (.unit(let old), .unit(let new)):
-          guard old.stamp(before) != new.stamp(after) else { return nil }
+          guard old.configHash(before) != new.configHash(after) else { return nil }
           return new.change(new.reloads ? .reload : .restart, "for its new files")
         case (.file(let old), .file(let new)) where old.fingerprint != new.fingerprint:
           let contents = new.contents(from: old.bytes, showsOld: !old.isSecret)

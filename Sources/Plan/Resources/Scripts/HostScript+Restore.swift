@@ -3,21 +3,21 @@
 import Values
 
 extension HostScript {
-  /// Returns the boot script of a host on which only `folder` survives a reload.
+  /// Returns the boot script of a host on which only `persistentPath` survives a reload.
   ///
-  /// Files, binaries and data are in `folder`. The script restores the rest of `desired` with the
-  /// same statements as `apply`: links, directories, users, kernel settings, lines in other files,
-  /// images and units. After a failure it continues. It does not wait for units, because they may
-  /// need other hosts that boot at the same time.
+  /// Files, binaries and data are in `persistentPath`. The script restores the rest of `desired`
+  /// with the same statements as `apply`: links, directories, users, kernel settings, lines in
+  /// other files, images and units. After a failure it continues. It does not wait for units,
+  /// because they may need other hosts that boot at the same time.
   package static func restore(
     cluster: String,
     host: String,
     desired: [Resource],
-    keeping folder: String
+    keeping persistentPath: String
   ) -> String {
     var steps = Steps()
     let context = ApplyContext(packages: [:], digestUses: [:], fingerprints: [:])
-    for resource in desired where !resource.outlivesReload(keeping: folder) {
+    for resource in desired where !resource.outlivesReload(keeping: persistentPath) {
       let body = resource.body
       let change = Change(id: body.id, action: .create, summary: "", reason: "")
       let statements =
@@ -45,7 +45,7 @@ extension HostScript {
 
 extension Resource {
   /// Whether the resource survives a reload.
-  fileprivate func outlivesReload(keeping folder: String) -> Bool {
+  fileprivate func outlivesReload(keeping persistentPath: String) -> Bool {
     switch self {
     // These resources are in the directory, or below a link to it.
     case .file, .binary, .flashImage: true
@@ -54,13 +54,13 @@ extension Resource {
     // A footprint exists only in the manifest.
     case .footprint: true
     // Kubewright does not install this binary.
-    case .program: true
+    case .requiredBinary: true
     case .unpacked: false
     // The data has its owner since the service was taken over.
     case .etcdData: true
-    case .link(let link): link.path.hasPrefix(folder + "/") || id == StateLocation.linkID
-    case .directory(let directory): directory.path.hasPrefix(folder + "/")
-    case .block(let block): block.path.hasPrefix(folder + "/")
+    case .link(let link): link.path.hasPrefix(persistentPath + "/") || id == StateLocation.linkID
+    case .directory(let directory): directory.path.hasPrefix(persistentPath + "/")
+    case .block(let block): block.path.hasPrefix(persistentPath + "/")
     case .sysctl, .kernelModule, .user, .swap, .image, .unit, .absence, .aptKey, .firewalld,
       .firewalldDirect, .staticPod:
       false

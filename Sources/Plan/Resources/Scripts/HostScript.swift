@@ -21,19 +21,21 @@ package enum HostScript {
 
   /// The directory for the manifest, configuration hashes and cached binaries; only root can read
   /// it.
-  package static let stateFolder = "/var/lib/kubewright"
+  package static let stateDirectory = "/var/lib/kubewright"
 
   /// The list of everything that Kubewright installed on the host.
-  package static let manifestPath = stateFolder + "/manifest"
+  package static let manifestPath = stateDirectory + "/manifest"
 
   /// The script that cloud-init runs at every boot on hosts that joined by user data.
   package static let bootScript = "/var/lib/cloud/scripts/per-boot/kubewright"
 
   /// The directory for the spec, the state and the downloads of the boot script.
-  package static let bootFolder = stateFolder + "/boot"
+  package static let bootDirectory = stateDirectory + "/boot"
 
   /// Returns the path of a binary until it is installed.
-  package static func cachePath(_ digest: Digest) -> String { "\(stateFolder)/cache/\(digest.hex)" }
+  package static func cachePath(_ digest: Digest) -> String {
+    "\(stateDirectory)/cache/\(digest.hex)"
+  }
 }
 
 /// The changes of one stage on one host.

@@ -61,7 +61,7 @@ package struct ObservationScript: Sendable {
       \(Self.sha256)
       \(functions.joined(separator: "\n"))
       main() {
-        state=\(HostScript.stateFolder)
+        state=\(HostScript.stateDirectory)
       \(table)\(calls.joined())  printf 'end\\n'
       }
       { main; exit; } </dev/null

@@ -11,7 +11,7 @@ package struct Relay: Sendable {
   private let serverKey: String
   private let clientKey: Sensitive
 
-  private static let cache = HostScript.stateFolder + "/cache"
+  private static let cache = HostScript.stateDirectory + "/cache"
   private static let functions = [
     PackageResources.environment_sh, PackageResources.sha256_sh, PackageResources.transfers_sh,
     PackageResources.relay_sh,

@@ -8,7 +8,7 @@ package import Values
 /// that survives, which may be in an image.
 struct StateLocation: Equatable {
   /// The link's id; scripts create the link before the first step, and remove it after the last.
-  static let linkID = ResourceID(kind: Link.kind, name: HostScript.stateFolder)
+  static let linkID = ResourceID(kind: Link.kind, name: HostScript.stateDirectory)
 
   let target: String
   var image: FlashImage?
@@ -26,7 +26,7 @@ struct StateLocation: Equatable {
 extension StateLocation {
   /// Returns nil if the host needs no link.
   init?(in desired: [Resource]) {
-    for case .link(let link) in desired where link.path == HostScript.stateFolder {
+    for case .link(let link) in desired where link.path == HostScript.stateDirectory {
       self.init(target: link.target, image: FlashImage(in: desired))
       return
     }
@@ -51,7 +51,7 @@ extension HostScript {
     let searching =
       shared.isEmpty
       ? "" : "\(Shell.library(PackageResources.sha256_sh))\n\(SharedBinary.functions)\n"
-    let settling = StateLocation(in: desired).map { "state=\(stateFolder)\n" + $0.settling }
+    let settling = StateLocation(in: desired).map { "state=\(stateDirectory)\n" + $0.settling }
     var wanted: Set<String> = []
     for case .binary(let binary) in desired {
       wanted.insert(binary.digest.hex)
@@ -59,7 +59,7 @@ extension HostScript {
       if let member = binary.member { wanted.insert(member.key.hex) }
     }
     return (settling ?? "") + Shell.library(PackageResources.cache_sh) + "\n"
-      + "keep_cached \(Shell.command(["\(stateFolder)/cache"] + wanted.sorted()))\n"
+      + "keep_cached \(Shell.command(["\(stateDirectory)/cache"] + wanted.sorted()))\n"
       + searching + tests.joined() + "exit 0\n"
   }
 

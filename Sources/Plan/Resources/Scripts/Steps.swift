@@ -44,7 +44,7 @@ extension ManifestEntry {
   private static let kinds: [any HostResource.Type] = [
     File.self, Directory.self, Link.self, ManagedBlock.self, Sysctl.self, KernelModule.self,
     Package.self, KeptPackages.self, RPMKey.self, Binary.self, SystemUser.self, SwapOff.self,
-    ContainerImage.self, Unit.self, Footprint.self, Absence.self, FirewalldPolicies.self,
+    ContainerImage.self, Unit.self, Footprint.self, AbsentFile.self, FirewalldPolicies.self,
     FirewalldDirect.self, StaticPod.self, EtcdData.self, UnpackedArchive.self, FlashImage.self,
   ]
 
@@ -86,7 +86,7 @@ struct ChangeScript {
     \(Self.cutOffTrap)
     {
     \(Shell.setting)
-    state=\(HostScript.stateFolder)
+    state=\(HostScript.stateDirectory)
     header=\(Shell.quote(Manifest.header(cluster: cluster)))
     owner=\(authority?.hex ?? "")
     reload=1 outdated='' stopped='' needed='' spared=''

@@ -22,7 +22,7 @@ package struct Applier: Sendable {
   private let fleet: Fleet
   private let stateReader: StateReader
   package let journal: Journal
-  package let gate: HealthCheck
+  package let healthCheck: HealthCheck
   /// False for a run that waits for no rollout, and so leaves no wait to the next run.
   package var recordsRollouts: Bool = true
 
@@ -31,19 +31,19 @@ package struct Applier: Sendable {
     self.found = found
     self.stateReader = stateReader
     fleet = Fleet(
-      members: stateReader.fleet.members + stateReader.former.members,
+      members: stateReader.fleet.members + stateReader.previous.members,
       width: stateReader.fleet.width
     ).guarded(by: found.observedState)
     journal = Journal.current(in: stateReader.state)
-    var gate: HealthCheck = HealthCheck(
+    var healthCheck: HealthCheck = HealthCheck(
       clients: found.objects.clients,
       timeout: timeout,
       nodeNames: found.observedState.facts.nodeNames,
       awaitsNetwork: found.objects.awaitsNetwork,
       events: stateReader.events
     )
-    gate.tolerated = stateReader.tolerated
-    self.gate = gate
+    healthCheck.tolerated = stateReader.tolerated
+    self.healthCheck = healthCheck
   }
 
   package static let continueRemedy: Remedy =
@@ -52,11 +52,13 @@ package struct Applier: Sendable {
   private var observedState: ObservedState { found.observedState }
   private var state: StateDirectory { stateReader.state }
   private var health: StageHealth {
-    StageHealth(observedState: observedState, fleet: fleet, gate: gate)
+    StageHealth(observedState: observedState, fleet: fleet, healthCheck: healthCheck)
   }
-  private var hostGate: HostHealthCheck { HostHealthCheck(gate: gate, stateReader: stateReader) }
+  private var hostHealthCheck: HostHealthCheck {
+    HostHealthCheck(healthCheck: healthCheck, stateReader: stateReader)
+  }
   private var replicas: ReplicaHealthCheck {
-    ReplicaHealthCheck(gate: gate, stateReader: stateReader)
+    ReplicaHealthCheck(healthCheck: healthCheck, stateReader: stateReader)
   }
   private var restorer: Restorer {
     Restorer(observedState: observedState, stateReader: stateReader)
@@ -67,16 +69,16 @@ package struct Applier: Sendable {
 
   /// - Throws: `Failure`, `Failures` or `ApplicationFailures`; the next run continues where this one stopped.
   package func run(_ steps: [Step]) async throws {
-    var noted = NotedHealth()
+    var noted = HealthBaselines()
     // Members of archives get their digests when they arrive, and the configuration hashes of units
     // need them.
     var states: [HostState] = observedState.hosts
     let lastWait = steps.lastIndex { $0.action == .wait(.nodesFollow) } ?? 0
-    let turns: [Int: HostTurn] = HostTurn.all(in: steps)
+    let turns: [Int: BatchPosition] = BatchPosition.all(in: steps)
     try await withThrowingTaskGroup(of: BinaryDelivery.Downloads.self) { downloads in
       for (index, step) in steps.enumerated() {
         try Task.checkCancellation()
-        if let turn = turns[index] { await gate.events(.turnBegan(turn)) }
+        if let turn = turns[index] { await healthCheck.events(.turnBegan(turn)) }
         if index < lastWait {
           noted.watches = try await followers.baseline(noted.watches, before: step)
         }
@@ -91,7 +93,9 @@ package struct Applier: Sendable {
         }
       }
       // Only `downloadAhead` is left, which comes after the last `sendBinaries`.
-      if !downloads.isEmpty { await gate.events(.phase("finish the next upgrade's downloads")) }
+      if !downloads.isEmpty {
+        await healthCheck.events(.phase("finish the next upgrade's downloads"))
+      }
       try await downloads.waitForAll()
     }
   }
@@ -101,7 +105,9 @@ package struct Applier: Sendable {
     let failures: [Failure] = Failures(in: error).failures
     guard !failures.isEmpty,
       failures.allSatisfy({ [.step, .deadline, .invalidInput].contains($0.kind) }),
-      (try? await WorkloadHealth(observedState: observedState, gate: gate).hasNetwork(found.objects))
+      (try? await WorkloadHealth(observedState: observedState, healthCheck: healthCheck).hasNetwork(
+        found.objects
+      ))
         == true
     else { return error }
     return ApplicationFailures(failures: failures)
@@ -128,12 +134,12 @@ package struct Applier: Sendable {
 
   private func run(
     _ step: Step,
-    _ noted: inout NotedHealth,
+    _ noted: inout HealthBaselines,
     _ states: inout [HostState],
     _ downloads: inout ThrowingTaskGroup<BinaryDelivery.Downloads, any Error>
   ) async throws {
     let (hosts, stage, clients, events) = (
-      step.hosts, step.stage ?? .prepare, gate.clients, gate.events
+      step.hosts, step.stage ?? .prepare, healthCheck.clients, healthCheck.events
     )
     let resolved: ObservedState = observedState.with(hosts: states)
     let changer = HostChanger(
@@ -146,16 +152,16 @@ package struct Applier: Sendable {
     let drainer = NodeDrain(
       clients: clients,
       timeout: drainTimeout,
-      tolerated: gate.tolerated,
+      tolerated: healthCheck.tolerated,
       events: events
     )
     let remover = Remover(clients: clients, events: events)
-    let between = BetweenHosts(clients, stateReader)
+    let between = RolloutChecks(clients, stateReader)
     let rebooter = Rebooter(
       observedState: observedState,
       fleet: fleet,
       state: state,
-      timeout: gate.timeout,
+      timeout: healthCheck.timeout,
       events: events
     )
     switch step.action {
@@ -197,11 +203,16 @@ package struct Applier: Sendable {
       let hasBegun: Bool = try state.read().unfinishedRun?.hasChangedServers != false
       try await changer.saveEtcd(on: hosts, before: release, hasBegun: hasBegun)
     case .etcd(let step):
-      try await EtcdChange(cluster: observedState.cluster, fleet: fleet, gate: gate, state: state)
-        .run(
-          step
-        )
-    case .cordon: try await drainer.cordon(hosts.map(gate.nodeName))
+      try await EtcdChange(
+        cluster: observedState.cluster,
+        fleet: fleet,
+        healthCheck: healthCheck,
+        state: state
+      )
+      .run(
+        step
+      )
+    case .cordon: try await drainer.cordon(hosts.map(healthCheck.nodeName))
     case .drain(let drain):
       do { noted.nodes.formUnion(try await drainer.run(drain)) } catch let failure as Failure
         where failure.kind == .deadline && drain.nodes.values.contains(.rebuild)
@@ -212,12 +223,12 @@ package struct Applier: Sendable {
       }
     case .discardState: try await changer.discardState(of: hosts)
     case .podsStay: break
-    case .noteHealth: try await noted.add(hosts, gate)
+    case .noteHealth: try await noted.add(hosts, healthCheck)
     case .noteReplicas(let isRepair):
       if !isRepair { try await replicas.pass(.before, hosts) }
       try await replicas.note(hosts, isRepair: isRepair)
       noted.counted = hosts
-    case .noteBaseline(let change): try await hostGate.note(hosts, before: change)
+    case .noteBaseline(let change): try await hostHealthCheck.note(hosts, before: change)
     case .change(let batch):
       if [.etcd, .controlPlane].contains(stage),
         try state.read().unfinishedRun?.hasChangedServers == false
@@ -226,11 +237,13 @@ package struct Applier: Sendable {
         try await state.share()
       }
       try await changer.change(batch, in: stage)
-      noted.restarted = Set(batch.filter(\.restartsKubelet).map { gate.nodeName(of: $0.host) })
+      noted.restarted = Set(
+        batch.filter(\.restartsKubelet).map { healthCheck.nodeName(of: $0.host) }
+      )
     case .wait(let condition): try await wait(until: condition, on: hosts, &noted)
     case .uncordon:
       let held: Set<String> = try heldHosts()
-      try await drainer.uncordon(hosts.filter { !held.contains($0) }.map(gate.nodeName))
+      try await drainer.uncordon(hosts.filter { !held.contains($0) }.map(healthCheck.nodeName))
     case .patchNodes:
       let nodes: NodeApplier = try nodeApplier()
       _ = try await clients.withAnyAPI {
@@ -246,7 +259,7 @@ package struct Applier: Sendable {
       await events(
         .note(
           """
-          warning: \(ShortList.of(step.changes.map(\.name))) must wait until their replacements run
+          warning: \(NameList.of(step.changes.map(\.name))) must wait until their replacements run
           """
         )
       )
@@ -254,14 +267,14 @@ package struct Applier: Sendable {
       if case .apply(let changes) = step, recordsRollouts {
         try await setPendingRollouts { $0.union(changes.workloads) }
       }
-      try await objects.run(step, gate, events: journal.recordingObjects(events))
-      if stage == .objects { await events(.gatePassed(stage.rawValue)) }
+      try await objects.run(step, healthCheck, events: journal.recordingObjects(events))
+      if stage == .objects { await events(.healthCheckPassed(stage.rawValue)) }
     case .postpone: break
     case .renewSecrets: try await objects.renewSecrets()
     case .deleteLostNodes:
       try await remover.deleteNodes(
         except: observedState.cluster.hosts.map(\.name),
-        timeout: gate.timeout
+        timeout: healthCheck.timeout
       )
     case .restore(let step): try await restorer.run(step, on: hosts)
     case .endRestore:
@@ -269,7 +282,7 @@ package struct Applier: Sendable {
       // Unless it was undone, the restore has applied the spec to the hosts. It does not undo a
       // reboot.
       if let restore = observedState.restore, restore.phase != .stopped {
-        try hostGate.forget(
+        try hostHealthCheck.forget(
           observedState.baselines.filter { $0.value.change != .reboot }.map(\.key)
         )
         try await replicas.store([])
@@ -279,7 +292,7 @@ package struct Applier: Sendable {
     case .shareNodes: try await changer.shareNodes(with: hosts)
     case .reset:
       try await changer.reset(hosts)
-      try hostGate.forget(hosts)
+      try hostHealthCheck.forget(hosts)
     case .deleteNode(let node, let machine):
       if await !remover.delete(node, of: hosts.joined(), machine: machine) {
         noted.undeleted += hosts
@@ -309,27 +322,33 @@ package struct Applier: Sendable {
     try await state.share()
   }
 
-  private func heldHosts() throws -> Set<String> { found.holdsNodes ? try hostGate.held() : [] }
+  private func heldHosts() throws -> Set<String> {
+    found.holdsNodes ? try hostHealthCheck.held() : []
+  }
 
   private func nodeApplier() throws -> NodeApplier {
     var nodes: NodePlanner = found.objects.spec.nodes
-    nodes.held = Set(try heldHosts().map(gate.nodeName))
+    nodes.held = Set(try heldHosts().map(healthCheck.nodeName))
     return NodeApplier(planner: nodes)
   }
 
-  private func wait(until condition: Step.Condition, on hosts: [String], _ noted: inout NotedHealth)
+  private func wait(
+    until condition: Step.Condition,
+    on hosts: [String],
+    _ noted: inout HealthBaselines
+  )
     async throws
   {
     let (servers, nodes) = (ServerHealth(health: health), NodeHealth(health: health))
-    let workloads = WorkloadHealth(observedState: observedState, gate: gate)
-    let names = hosts.map(gate.nodeName)
+    let workloads = WorkloadHealth(observedState: observedState, healthCheck: healthCheck)
+    let names = hosts.map(healthCheck.nodeName)
     switch condition {
     case .etcdHealthy: try await health.pass(.etcd, hosts: hosts)
     case .apiReady: try await health.pass(.controlPlane, hosts: hosts)
     case .newCertificate: try await servers.confirmCertificates(of: hosts)
     case .endpointWorks:
       try await EndpointCheck(cluster: observedState.working, fleet: fleet).wait(
-        gate,
+        healthCheck,
         facts: observedState.facts
       )
     case .nodesFollow:
@@ -338,16 +357,18 @@ package struct Applier: Sendable {
     case .registered: try await health.pass(.workers, hosts: hosts)
     case .ready: try await health.pass(.nodes, hosts: hosts)
     case .readyAgain:
-      try await nodes.awaitReports(of: hosts.filter { noted.nodes.contains(gate.nodeName(of: $0)) })
+      try await nodes.awaitReports(
+        of: hosts.filter { noted.nodes.contains(healthCheck.nodeName(of: $0)) }
+      )
     case .recovered: try await nodes.awaitRecovery(of: hosts)
     case .nodeReturned: try await nodes.awaitReturn(of: hosts)
     case .proxySynced: try await nodes.awaitProxies(on: hosts)
     case .servicesWork: try await ServiceHealth(health: health).awaitServices(on: hosts)
     case .credentialsAccepted: try await health.confirmCredentials(of: hosts)
-    case .noWorse:
+    case .noRegression:
       let pods: [NodePod] = noted.takeDaemonPods(on: names)
       try await workloads.awaitReports(of: pods, since: noted.beginWait())
-      try await hostGate.pass(hosts)
+      try await hostHealthCheck.pass(hosts)
     case .podsReady:
       let pods: [NodePod] = names.flatMap { noted.pods[$0] ?? [] }
       try await workloads.awaitReturn(of: pods, since: noted.beginWait())
@@ -365,7 +386,7 @@ package struct Applier: Sendable {
       let done: [String] =
         noted.hasOpenRollouts ? [] : changed.filter { !found.objects.held.identities.contains($0) }
       try await setPendingRollouts { $0.subtracting(done) }
-      await found.objects.reportRefusedPods(to: gate.events)
+      await found.objects.reportRefusedPods(to: healthCheck.events)
     }
   }
 }

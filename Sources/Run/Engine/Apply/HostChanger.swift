@@ -85,7 +85,7 @@ struct HostChanger: Sendable {
       let stale: [String] = observedState.facts.filter {
         $0.value.upgradeSnapshots?.contains(release) == true
       }.map(\.key)
-      let aside: String = "\(HostSnapshot.folder)/before-earlier-\(release).db"
+      let aside: String = "\(HostSnapshot.directory)/before-earlier-\(release).db"
       let path: String = HostSnapshot.path(before: release)
       _ = try await fleet.all(of: stale) {
         try await $0.run(
@@ -101,7 +101,7 @@ struct HostChanger: Sendable {
         release.map { Shell.command([EtcdSnapshots.script, "\(keep)", "", "\($0)"]) + "\n" }
           ?? EtcdSnapshots.script(
             beforeTakeoverOf: member.spec,
-            isResumed: TakeoverSnapshot(observedState).isResumed
+            isResumed: AdoptionSnapshot(observedState).isResumed
           ),
         or: release == nil
           ? "cannot save etcd before the takeover, so nothing was taken over"

@@ -94,8 +94,8 @@ package actor Journal {
   }
 
   /// Returns the newest entries of a state directory, the oldest first.
-  package static func recent(in folder: String) -> [Entry] {
-    let file = URL(filePath: folder + "/journal.jsonl")
+  package static func recent(in directory: String) -> [Entry] {
+    let file = URL(filePath: directory + "/journal.jsonl")
     guard let bytes = try? Data(contentsOf: file, options: .mappedIfSafe) else { return [] }
     // The first line may be cut.
     let lines = bytes.suffix(1 << 20).split(separator: 10)

@@ -25,7 +25,7 @@ enum DirectPorts {
   ) async throws -> Result {
     let servers: [(Role, Int)] = [(.etcd, 2379), (.controlPlane, apiPort)]
     return try await $accepting.withValue(Accepting()) {
-      try await withThrowingTaskGroup(of: Answer.self, returning: Result.self) { group in
+      try await withThrowingTaskGroup(of: Response.self, returning: Result.self) { group in
         for host in hosts where host.isNear {
           for (role, port) in servers where host.roles.contains(role) {
             group.addTask { await answer(of: host.nodeIP.description, port: port) }
@@ -36,12 +36,12 @@ enum DirectPorts {
     }
   }
 
-  static func answer(of address: String, port: Int) async -> Answer {
+  static func answer(of address: String, port: Int) async -> Response {
     let key = "\(address):\(port)"
     let known = accepting ?? Accepting()
     if known.ports.withLock({ $0.contains(key) }) { return .accepted }
     // The attempt blocks. On Linux, the global queue shares one thread per core with all tasks.
-    let found: Answer = await withCheckedContinuation { caller in
+    let found: Response = await withCheckedContinuation { caller in
       DispatchQueue(label: key).async {
         caller.resume(returning: Self.attempt(address, port: port))
       }
@@ -50,7 +50,7 @@ enum DirectPorts {
     return found
   }
 
-  enum Answer {
+  enum Response {
     case accepted
     case refused
     case silent
@@ -61,7 +61,7 @@ enum DirectPorts {
   }
 
   /// Returns how the host answers a TCP connection within a second; IPv6 addresses are not tried.
-  private static func attempt(_ address: String, port: Int) -> Answer {
+  private static func attempt(_ address: String, port: Int) -> Response {
     let descriptor = socket(AF_INET, SocketType.stream, 0)
     guard descriptor >= 0, fcntl(descriptor, F_SETFL, O_NONBLOCK) == 0 else { return .silent }
     defer { close(descriptor) }
@@ -74,13 +74,13 @@ enum DirectPorts {
         connect(descriptor, $0, socklen_t(MemoryLayout<sockaddr_in>.size))
       }
     }
-    guard result != 0, errno == EINPROGRESS else { return Answer(error: result == 0 ? 0 : errno) }
+    guard result != 0, errno == EINPROGRESS else { return Response(error: result == 0 ? 0 : errno) }
     var wait = pollfd(fd: descriptor, events: Int16(POLLOUT), revents: 0)
     guard poll(&wait, 1, 1000) == 1 else { return .silent }
     var outcome: Int32 = 0
     var size = socklen_t(MemoryLayout<Int32>.size)
     getsockopt(descriptor, SOL_SOCKET, SO_ERROR, &outcome, &size)
-    return Answer(error: outcome)
+    return Response(error: outcome)
   }
 }
 

@@ -33,7 +33,7 @@ extension StateReader {
   /// Returns the connections for a command that probes no host: they check the owner and the name.
   package func guardedFleet() -> Fleet {
     fleet.guarded(
-      by: ObservedState(cluster, record: ObservedState.Record(folder: state.path, owner: owner))
+      by: ObservedState(cluster, record: ObservedState.Record(directory: state.path, owner: owner))
     )
   }
 

@@ -73,7 +73,7 @@ struct ScriptedHost: HostAccess {
 
   func probe() async throws -> ProbeResult {
     let asked = Probe.clock()
-    let result = try await read(Probe.program())
+    let result = try await read(Probe.script())
     // A run can leave this host out, like one that does not answer at all.
     guard result.exitCode != Probe.silentSystemd else {
       throw Failure(

@@ -54,6 +54,6 @@ package enum ControlPlaneSource: Sendable, Equatable {
 
 extension ClusterSpec {
   var controlPlaneType: any ControlPlane.Type {
-    isEKS ? EKSControlPlane.self : OwnControlPlane.self
+    isEKS ? EKSControlPlane.self : SelfManagedControlPlane.self
   }
 }

@@ -30,7 +30,7 @@ struct EKSControlPlane: ControlPlane {
       eks: EKSCredentials(membership, spec: stateReader.cluster.controlPlane.eks ?? EKSSpec()),
       forwards: PortForwards(fleet: stateReader.fleet)
     )
-    isBoot = stateReader.state.path.hasPrefix(HostScript.bootFolder + "/")
+    isBoot = stateReader.state.path.hasPrefix(HostScript.bootDirectory + "/")
   }
 
   init(recordedBy stateReader: StateReader) async throws {
@@ -78,11 +78,11 @@ struct EKSControlPlane: ControlPlane {
         await stateReader.events(.note("warning: \(warning)"))
       }
     }
-    guard let folder = spec.hybrid?.certificates else { return (observedState, found) }
+    guard let directory = spec.hybrid?.certificates else { return (observedState, found) }
     var faults: [Failure] = []
     for host in cluster.hosts.map(\.name) where observedState.facts[host] != nil {
       do {
-        let certificate = try HostCertificate(of: host, in: folder)
+        let certificate = try HostCertificate(of: host, in: directory)
         found.certificates[host] = certificate.credential
         if let warning = certificate.warning {
           await stateReader.events(.note("warning: \(warning)"))

@@ -169,11 +169,11 @@ struct BinaryDelivery: Sendable {
     let failed = wanted.without(done).keys.sorted()
     if wanted.count > failed.count {
       let hosts = wanted.keys.sorted().filter { !failed.contains($0) }
-      await events(.note("  \(ShortList.of(hosts)): downloaded the binaries"))
+      await events(.note("  \(NameList.of(hosts)): downloaded the binaries"))
     }
     if let first = failed.first {
       let reason = reasons[first].map { " (\(first): \($0))" } ?? ""
-      await events(.note("  \(ShortList.of(failed)): cannot download, and get a copy\(reason)"))
+      await events(.note("  \(NameList.of(failed)): cannot download, and get a copy\(reason)"))
     }
     return Downloads(arrived: arrived, missing: missing.without(done))
   }

@@ -2,13 +2,13 @@
 
 /// The progress of binary transfers to hosts.
 package struct TransferProgress: Sendable, Equatable {
-  package enum Way: Sendable {
+  package enum Direction: Sendable {
     case download
     case upload
     case copy
   }
 
-  package var way: Way
+  package var way: Direction
   package var hosts: Int
   /// Bytes of binaries, however well they are compressed.
   package var done: Int
@@ -22,7 +22,7 @@ actor TransferMeter {
   private var progress: TransferProgress
   private var counts: [String: (finished: Int, unfinished: Int)] = [:]
 
-  init(_ way: TransferProgress.Way, _ totals: [String: Int], events: @escaping EventSink) {
+  init(_ way: TransferProgress.Direction, _ totals: [String: Int], events: @escaping EventSink) {
     self.totals = totals
     self.events = events
     let total = totals.values.reduce(0, +)

@@ -10,12 +10,13 @@ import Values
 package struct EtcdChange: Sendable {
   private let cluster: ClusterSpec
   private let fleet: Fleet
-  private let gate: HealthCheck
+  private let healthCheck: HealthCheck
   private let state: StateDirectory
 
   /// `cluster` has the release that the plan leads to.
-  package init(cluster: ClusterSpec, fleet: Fleet, gate: HealthCheck, state: StateDirectory) {
-    (self.cluster, self.fleet, self.gate, self.state) = (cluster, fleet, gate, state)
+  package init(cluster: ClusterSpec, fleet: Fleet, healthCheck: HealthCheck, state: StateDirectory)
+  {
+    (self.cluster, self.fleet, self.healthCheck, self.state) = (cluster, fleet, healthCheck, state)
   }
 
   package func run(_ step: EtcdStep) async throws {
@@ -34,7 +35,7 @@ package struct EtcdChange: Sendable {
     case .remove(let id):
       try await remove(id, step)
     case .retire(let id):
-      try await gate.until("the other etcd members have quorum", host: nil) {
+      try await healthCheck.until("the other etcd members have quorum", host: nil) {
         try await remove(id, step)
         return nil
       }
@@ -46,7 +47,7 @@ package struct EtcdChange: Sendable {
         await done("\(name) has the address \(url)")
       }
     case .awaitQuorum:
-      try await gate.until("etcd has quorum without \(name)", host: nil) {
+      try await healthCheck.until("etcd has quorum without \(name)", host: nil) {
         let working = try await healthy(step.asking)
         let staying = working.count { !step.hosts.contains($0) }
         // Stopping an unhealthy member does not affect quorum.
@@ -56,10 +57,14 @@ package struct EtcdChange: Sendable {
           + step.asking.filter { !working.contains($0) }.joined(separator: ", ")
       }
     case .checkpoint:
-      try await gate.clients.checkpoint(name, before: Etcd.version(for: cluster), gate.events)
+      try await healthCheck.clients.checkpoint(
+        name,
+        before: Etcd.version(for: cluster),
+        healthCheck.events
+      )
     case .awaitLeader:
-      try await gate.until("etcd on \(name) has a leader", host: name) {
-        let status = try await gate.clients.withEtcd(of: name) { try await $0.status() }
+      try await healthCheck.until("etcd on \(name) has a leader", host: name) {
+        let status = try await healthCheck.clients.withEtcd(of: name) { try await $0.status() }
         return status.hasLeader ? nil : "it has no leader"
       }
     case .free(.disarm):
@@ -84,7 +89,7 @@ package struct EtcdChange: Sendable {
 
   private func disarmCorruption(_ step: EtcdStep) async throws {
     guard let first = step.hosts.first,
-      try await gate.clients.withEtcd(of: first, { try await $0.status().isCorrupt })
+      try await healthCheck.clients.withEtcd(of: first, { try await $0.status().isCorrupt })
     else { return }
     let hashes: [String: Digest] = try await fleet.all(of: step.hosts) {
       try await $0.etcdHash()
@@ -97,7 +102,7 @@ package struct EtcdChange: Sendable {
         remedy: "`kubewright status` says which member to replace"
       )
     }
-    try await gate.clients.withEtcd(of: first) { try await $0.disarmCorruption() }
+    try await healthCheck.clients.withEtcd(of: first) { try await $0.disarmCorruption() }
     await done("disarmed the alarm CORRUPT")
   }
 
@@ -108,7 +113,7 @@ package struct EtcdChange: Sendable {
   }
 
   private func room(on host: String) async throws -> EtcdQuota? {
-    try await gate.clients.withEtcd(of: host) { etcd in
+    try await healthCheck.clients.withEtcd(of: host) { etcd in
       guard let quota = try await etcd.runningQuota() else { return nil }
       return EtcdQuota(size: try await etcd.status().databaseSize, quota: quota)
     }
@@ -123,7 +128,7 @@ package struct EtcdChange: Sendable {
 
   private func promote(_ host: String, at url: String, _ step: EtcdStep) async throws {
     do {
-      try await gate.until("\(host) has all of etcd's data", host: host) {
+      try await healthCheck.until("\(host) has all of etcd's data", host: host) {
         try await ask(step) { etcd, members in
           guard let member = members.first(where: { $0.peerURLs.contains(url) }) else {
             return "\(host) is not a member"
@@ -133,7 +138,7 @@ package struct EtcdChange: Sendable {
         }
       }
     } catch var failure as Failure where failure.kind == .deadline {
-      let reset = EtcdRefusal.resetMember(host)
+      let reset = EtcdPlanError.resetMember(host)
       failure.recommend("\(.runAgain), which continues; if \(host) has data from before, \(reset)")
       throw failure
     }
@@ -143,7 +148,7 @@ package struct EtcdChange: Sendable {
     var found: [String] = []
     for host in hosts {
       do {
-        if try await gate.clients.withEtcd(of: host, { try await $0.health() }) {
+        if try await healthCheck.clients.withEtcd(of: host, { try await $0.health() }) {
           found.append(host)
         }
       } catch is Failure {}
@@ -156,8 +161,10 @@ package struct EtcdChange: Sendable {
     _ step: EtcdStep,
     _ body: (EtcdAPI, [EtcdAPI.Member]) async throws -> Result
   ) async throws -> Result {
-    try await gate.clients.withAnyEtcd(of: step.asking) { try await body($0, $0.members()) }
+    try await healthCheck.clients.withAnyEtcd(of: step.asking) { try await body($0, $0.members()) }
   }
 
-  private func done(_ what: String) async { await gate.events(.stepDone(host: "etcd", step: what)) }
+  private func done(_ what: String) async {
+    await healthCheck.events(.stepDone(host: "etcd", step: what))
+  }
 }

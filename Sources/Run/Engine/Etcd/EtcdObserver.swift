@@ -45,7 +45,7 @@ package struct EtcdObserver: Sendable {
     async let ofAll = ask(withData, clients)
     found.disks = try await disks(facts.filter { found.hasData[$0.key] != nil })
     // A member of another cluster may never answer, so the run does not wait for it.
-    let answers: Fleet.Outcomes<Answer>
+    let answers: Fleet.Outcomes<Response>
     if found.holders == withData {
       answers = try await ofAll
     } else {
@@ -69,14 +69,14 @@ package struct EtcdObserver: Sendable {
   }
 
   /// The member list, the member's health and status, and the members that it is connected to.
-  private typealias Answer = ([EtcdMember], Bool, EtcdAPI.Status?, Set<String>?)
+  private typealias Response = ([EtcdMember], Bool, EtcdAPI.Status?, Set<String>?)
 
   private func ask(_ hosts: Set<String>, _ clients: ClusterClients) async throws
-    -> Fleet.Outcomes<Answer>
+    -> Fleet.Outcomes<Response>
   {
     let wanted = cluster.hosts(with: .etcd).filter { hosts.contains($0.name) }.map(Etcd.peerURL)
     return try await fleet.each(of: hosts.sorted()) { member in
-      try await clients.withEtcd(of: member.spec.name) { etcd -> Answer in
+      try await clients.withEtcd(of: member.spec.name) { etcd -> Response in
         async let isHealthy = etcd.health()
         async let status = try? etcd.status()
         let members = try await etcd.members().map {
@@ -109,10 +109,10 @@ package struct EtcdObserver: Sendable {
     return EtcdClusters(disks, recorded: try state.etcd().identity).problems
   }
 
-  private static func disk(of member: Fleet.Member, _ folder: String?) async throws -> EtcdDisk {
+  private static func disk(of member: Fleet.Member, _ directory: String?) async throws -> EtcdDisk {
     EtcdDisk(
       try await member.run(
-        EtcdDisk.script(folder: folder),
+        EtcdDisk.script(directory: directory),
         or: "cannot read etcd's cluster ID",
         remedy: "\(.runAgain)"
       )

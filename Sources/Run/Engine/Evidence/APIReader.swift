@@ -19,7 +19,7 @@ struct APIReader: Sendable {
     var unchecked: [String] = []
 
     /// Returns the items of an optional answer, and notes a missing one.
-    fileprivate mutating func take<Item>(_ what: String, _ answer: Answer<[Item]>) -> [Item] {
+    fileprivate mutating func take<Item>(_ what: String, _ answer: Response<[Item]>) -> [Item] {
       if let why = answer.error { unchecked.append("\(what) (\(why))") }
       return answer.value ?? []
     }
@@ -127,9 +127,9 @@ struct APIReader: Sendable {
 
   /// An operator of EKS may be allowed to read nodes alone, and a long list may take too long.
   private func optional<Item: Sendable>(_ read: @escaping @Sendable () async throws -> [Item])
-    async throws -> Answer<[Item]>
+    async throws -> Response<[Item]>
   {
-    try await Answer(within: limit * 2, read)
+    try await Response(within: limit * 2, read)
   }
 
   private static func node(_ object: JSONValue) -> Node {
@@ -157,7 +157,7 @@ struct APIReader: Sendable {
     try await all.concurrentMap(limit: KubernetesAPI.requestLimit) { found in
       guard found.status.ready, running.contains(found.status.name) else { return found }
       var node = found
-      let answer: Answer<String> = try await Answer(within: limit) {
+      let answer: Response<String> = try await Response(within: limit) {
         try await api.text("/api/v1/nodes/\(found.status.name)/proxy/healthz/ping")
       }
       if case .failed(let failure) = answer { node.evidence.proxyError = failure }
@@ -240,7 +240,7 @@ extension KubernetesAPI {
 
 extension ClusterClients {
   /// Names the webhooks that may keep a restored cluster from starting.
-  package func restoreObstacle(_ kind: Failure.Kind) async throws -> Failure? {
-    try await withAnyAPI { try await $0.webhooks().restoreObstacle(kind) }
+  package func restoreBlocker(_ kind: Failure.Kind) async throws -> Failure? {
+    try await withAnyAPI { try await $0.webhooks().restoreBlocker(kind) }
   }
 }

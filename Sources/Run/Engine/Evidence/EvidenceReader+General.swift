@@ -12,7 +12,7 @@ extension EvidenceReader {
   /// Returns the facts of the hosts that answer in time.
   func probe(_ names: [String]? = nil) async throws -> [String: HostFacts] {
     try await stateReader.fleet.each(of: names) { member in
-      try await Answer(within: limit * 4) { try await member.access.probe().facts }.value
+      try await Response(within: limit * 4) { try await member.access.probe().facts }.value
     }.compactMapValues { try? $0.get() }
   }
 
@@ -20,26 +20,27 @@ extension EvidenceReader {
     // A damaged record has a finding of its own.
     let blank = ObservedState(
       stateReader.cluster,
-      record: ObservedState.Record(folder: stateReader.state.path)
+      record: ObservedState.Record(directory: stateReader.state.path)
     )
     let observedState: ObservedState = ((try? stateReader.observer(for: .up).records()) ?? blank)
       .with(facts: probed)
     let agreed: ClusterSpec? = (try? stateReader.state.read())?.agreedSpec.flatMap {
       SpecReader.read(text: $0, file: "").unchecked
     }
-    let obstacles: [String?: [HostObstacle]] = Dictionary(
-      grouping: (try? HostObstacle.all(in: observedState, recorded: facts, agreed: agreed)) ?? [],
+    let blockers: [String?: [HostPreflightFailure]] = Dictionary(
+      grouping: (try? HostPreflightFailure.all(in: observedState, recorded: facts, agreed: agreed))
+        ?? [],
       by: \.failure.host
     )
     for (index, name) in evidence.hosts.map(\.name).enumerated() {
       evidence.hosts[index].facts = probed[name]
       evidence.hosts[index].recordedFacts = facts[name]
-      evidence.hosts[index].conflicts = (obstacles[name] ?? []).map(HostConflict.init)
+      evidence.hosts[index].conflicts = (blockers[name] ?? []).map(HostConflict.init)
     }
   }
 
   /// With a known fault or a starting service, the probes would only show consequences.
-  func addTrials(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
+  func addProbes(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
     guard var api = evidence.api.value else { return }
     let server: String? = evidence.hosts.first { $0.server.value != nil }?.name
     guard evidence.isCalm, let server else {
@@ -49,7 +50,7 @@ extension EvidenceReader {
       return evidence.unchecked.append("admission and pod traffic, because \(why)")
     }
     let known: Evidence = evidence
-    let answer = try await Answer(within: limit * 12) {
+    let answer = try await Response(within: limit * 12) {
       try await clients.withAPI(of: server) { api in
         async let error: String? = OutcomeReader(api: api, limit: limit).podError()
         let traffic: TrafficProber = TrafficProber(api: api, fleet: stateReader.fleet)
@@ -59,7 +60,7 @@ extension EvidenceReader {
     guard let found = answer.value else {
       return evidence.unchecked.append("admission and pod traffic (\(answer.error ?? ""))")
     }
-    (evidence.trials, api.closingPolicies) = (found.traffic.trials, found.traffic.policies)
+    (evidence.probes, api.closingPolicies) = (found.traffic.probes, found.traffic.policies)
     api.podError = found.error.map(cluster.redacting)
     evidence.unchecked += found.traffic.unchecked
     evidence.api = .given(api)
@@ -76,7 +77,7 @@ extension EvidenceReader {
     }
     let renews: [Bool] = try await silent.concurrentMap(limit: 64) { index in
       // A kubelet renews its lease every 10 s.
-      try await Answer(within: .seconds(12)) {
+      try await Response(within: .seconds(12)) {
         try await clients.withAnyAPI { api in
           let node: String = nodeName(hosts[index].name)
           guard let first = try await api.leaseRenewal(of: node) else { return false }
@@ -95,7 +96,7 @@ extension EvidenceReader {
     guard evidence.recommendsUp, stateReader.cluster.kubernetes.version != .unspecified else {
       return
     }
-    let answer: Answer<ClusterPlan> = try await Answer(within: limit * 8) {
+    let answer: Response<ClusterPlan> = try await Response(within: limit * 8) {
       try await stateReader.silenced.plan()
     }
     guard let plan = answer.value else {
@@ -138,14 +139,14 @@ extension EvidenceReader {
 }
 
 extension HostConflict {
-  fileprivate init(_ obstacle: HostObstacle) {
+  fileprivate init(_ blocker: HostPreflightFailure) {
     let kind: Kind =
-      switch obstacle.kind {
+      switch blocker.kind {
       case .address: .address
       case .space: .space
       case .breaking: .breaking
       case .doubt: .doubt
       }
-    self.init(kind, obstacle.failure)
+    self.init(kind, blocker.failure)
   }
 }

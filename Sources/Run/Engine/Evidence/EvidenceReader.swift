@@ -26,13 +26,13 @@ package struct EvidenceReader: Sendable {
 
   /// Returns the evidence, and the nodes by host name.
   ///
-  /// `withTrials`: whether to try a new pod and connections to pods, if nothing else is broken.
-  package func read(withTrials: Bool = false) async throws -> (
+  /// `withProbes`: whether to try a new pod and connections to pods, if nothing else is broken.
+  package func read(withProbes: Bool = false) async throws -> (
     evidence: Evidence, nodes: [String: NodeStatus]
   ) {
-    var login = Answer<ClusterClients>.unasked
+    var login = Response<ClusterClients>.unasked
     if stateReader.state.exists {
-      login = try await Answer(within: limit * 12) {
+      login = try await Response(within: limit * 12) {
         try await stateReader.recordedControlPlane().clients
       }
     }
@@ -55,7 +55,7 @@ package struct EvidenceReader: Sendable {
       nodes = try await addAPI(to: &evidence, clients)
       try await addJoinFaults(to: &evidence, clients)
       try await addLeases(to: &evidence, clients)
-      if withTrials { try await addTrials(to: &evidence, clients) }
+      if withProbes { try await addProbes(to: &evidence, clients) }
     }
     evidence.failedChecks = stateReader.state.failedChecks
     try await addLogs(to: &evidence)
@@ -76,7 +76,7 @@ package struct EvidenceReader: Sendable {
   /// It asks no other host, and the API only about their nodes.
   func faults(of names: [String], _ clients: ClusterClients) async throws -> [String: [HostFault]] {
     let specs: [HostSpec] = cluster.hosts.filter { names.contains($0.name) }
-    async let answer = Answer(within: limit * 6) {
+    async let answer = Response(within: limit * 6) {
       try await clients.withAnyAPI { api in
         try await APIReader(api: api, clients: clients, limit: limit)
           .read(only: specs.filter { $0.roles.contains(.worker) }.map { nodeName($0.name) })
@@ -133,23 +133,23 @@ package struct EvidenceReader: Sendable {
     )
     guard let clients else { return host }
     if host.runs("kube-proxy") == true {
-      let sync = try await Answer(within: limit) {
+      let sync = try await Response(within: limit) {
         try await member.access.proxySync(in: cluster.network)
       }
       host.lacksServiceRules = sync.value == .pending || sync.value == .silent
     }
     if host.runs("etcd") == true {
       let quota = Etcd.sizeLimit(of: cluster, on: facts[spec.name]?.architecture ?? .amd64)
-      host.member = try await Answer(within: limit) {
+      host.member = try await Response(within: limit) {
         try await clients.withEtcd(of: spec.name) { try await $0.evidence(quota: quota) }
       }
     }
     if var alarmed = host.member.value, alarmed.isCorrupt, alarmed.hasLeader {
-      alarmed.hash = try await Answer(within: limit * 12) { try await member.etcdHash() }.value
+      alarmed.hash = try await Response(within: limit * 12) { try await member.etcdHash() }.value
       host.member = .given(alarmed)
     }
     if host.runs("kube-apiserver") == true {
-      host.server = try await Answer(within: limit) {
+      host.server = try await Response(within: limit) {
         let answer = try await clients.withAPI(of: spec.name) { try await $0.readiness() }
         guard answer.ready else { throw Failure(.step, answer.detail) }
       }
@@ -170,7 +170,7 @@ package struct EvidenceReader: Sendable {
     let running = Set(
       evidence.hosts.filter { $0.runs("kubelet") == true }.map { nodeName($0.name) }
     )
-    let answer = try await Answer(within: limit * 6) {
+    let answer = try await Response(within: limit * 6) {
       func read(_ api: KubernetesAPI) async throws -> APIReader.Reading {
         try await APIReader(api: api, clients: clients, limit: limit).read(names, running: running)
       }
@@ -199,7 +199,7 @@ package struct EvidenceReader: Sendable {
   }
 }
 
-extension Answer {
+extension Response {
   /// - Throws: only cancellation.
   init(within limit: Duration, _ ask: @escaping @Sendable () async throws -> Value) async throws {
     do {

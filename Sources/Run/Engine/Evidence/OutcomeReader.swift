@@ -29,7 +29,7 @@ struct OutcomeReader: Sendable {
       ],
     ]
     // An unresponsive webhook may take 30 s, so the server must give up before this client does.
-    let answer: Answer<JSONValue> = try await Answer(within: limit + .seconds(10)) {
+    let answer: Response<JSONValue> = try await Response(within: limit + .seconds(10)) {
       try await api.create(pod, in: "/api/v1/namespaces/default/pods?dryRun=All&timeout=8s")
     }
     guard case .failed(let failure) = answer, failure.isServerError else { return nil }

@@ -195,7 +195,8 @@ struct PodReader: Sendable {
     }
     let log: [String] =
       withLog
-      ? try await Answer(within: limit / 2) { try await api.details(of: problem) }.value ?? [] : []
+      ? try await Response(within: limit / 2) { try await api.details(of: problem) }.value ?? []
+      : []
     let text: String = ([problem.description] + log.suffix(3)).joined(separator: "\n")
     return Failure(.step, host: problem.node, cluster.redacting(text), remedy: problem.remedy)
   }

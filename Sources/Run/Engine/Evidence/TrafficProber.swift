@@ -11,7 +11,7 @@ import Values
 /// It starts no pod: the connections come from the network namespaces of pods that run.
 struct TrafficProber: Sendable {
   struct Result: Sendable {
-    var trials: [TrafficProbe] = []
+    var probes: [TrafficProbe] = []
     /// The names of the NetworkPolicy objects that close kube-system.
     var policies: [String] = []
     var unchecked: [String] = []
@@ -87,8 +87,8 @@ struct TrafficProber: Sendable {
       )
       return Set(try await member.output(of: script).split(separator: "\n"))
     }.compactMapValues { try? $0.get() }
-    for name in names { result.trials += Self.trials(from: name, attempts[name] ?? [], answers) }
-    let tried: Set<String> = Set(result.trials.map(\.source))
+    for name in names { result.probes += Self.probes(from: name, attempts[name] ?? [], answers) }
+    let tried: Set<String> = Set(result.probes.map(\.source))
     let gaps: [(what: String, hosts: [String])] = [
       (
         "a switch, or a host that cannot run the probe",
@@ -101,7 +101,7 @@ struct TrafficProber: Sendable {
       ),
     ]
     result.unchecked += gaps.filter { !$0.hosts.isEmpty }.map {
-      "pod traffic from \(ShortList.of($0.hosts)) (\($0.what))"
+      "pod traffic from \(NameList.of($0.hosts)) (\($0.what))"
     }
     return result
   }
@@ -160,7 +160,7 @@ struct TrafficProber: Sendable {
   }
 
   /// Returns one probe result for each target, which passes if all its attempts succeed.
-  private static func trials(
+  private static func probes(
     from name: String,
     _ attempts: [Attempt],
     _ answers: [String: Set<Substring>]

@@ -14,7 +14,7 @@ struct NewRelease {
   ///
   /// Hosts get what the newest known minor needs.
   /// - Throws: `Failures` (`preflight`) with each setting that a binary rejects.
-  func askPrograms(_ desired: [String: [StagedResource]]) async throws {
+  func validateWithBinaries(_ desired: [String: [StagedResource]]) async throws {
     let release = cluster.kubernetes.version
     let known = Catalog.standard.newest.minor
     guard release.minor > known else { return }
@@ -22,7 +22,7 @@ struct NewRelease {
     var faults: [Failure] = []
     for command in cluster.hosts.flatMap({ ServerCommand.all(in: desired[$0.name] ?? []) })
     where asked.insert([command.file] + command.flags + command.fields).inserted {
-      let name = command.program.rawValue
+      let name = command.component.rawValue
       guard let reported = try await command.release() else {
         await events(.note("warning: \(name) does not run here, so its settings are not checked"))
         continue

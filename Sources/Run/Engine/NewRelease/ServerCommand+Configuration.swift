@@ -66,8 +66,8 @@ extension ServerCommand {
 
   /// Lets the binary read and validate a configuration, and nothing more.
   private func read(_ text: String) async throws -> (unknown: [String], errors: [String]) {
-    let answer: Answer
-    if program == .kubelet {
+    let answer: Response
+    if component == .kubelet {
       // The binary has no flag to exit after validation. An invalid port stops it, and so would
       // each of these paths.
       answer = try await run(

@@ -57,7 +57,7 @@ extension ServerCommand {
   }
 
   /// The output of a binary.
-  struct Answer {
+  struct Response {
     var output: String
     /// The first lines of standard error, without the quotes that differ between releases.
     var log: [String]
@@ -86,19 +86,19 @@ extension ServerCommand {
   }
 
   /// - Throws: `Failure` if the binary does not run, or does not end in a minute.
-  func run(_ arguments: [String], input: String = "") async throws -> Answer {
+  func run(_ arguments: [String], input: String = "") async throws -> Response {
     let answer = try await withDeadline(.seconds(60)) {
       var log: [String] = []
       let outcome = try await LocalCommand([file] + arguments).outcome(input: input) { line in
         if log.count < 2000 { log.append(line.filter { $0 != "\"" && $0 != "\\" }) }
         return true
       }
-      return Answer(output: outcome.output, log: log, exitCode: outcome.exitCode)
+      return Response(output: outcome.output, log: log, exitCode: outcome.exitCode)
     }
     guard let answer else {
       throw Failure(
         .preflight,
-        "\(program.rawValue) did not exit after it had read its settings",
+        "\(component.rawValue) did not exit after it had read its settings",
         remedy: "run the same command again; if that does not help, install a newer Kubewright"
       )
     }

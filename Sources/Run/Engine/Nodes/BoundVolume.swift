@@ -33,7 +33,7 @@ struct BoundVolume: Sendable {
     return Loss(
       .strandedVolume,
       "persistentvolume/\(name)",
-      detail: "only \(ShortList.of(serving)) can serve the claim \(claim)"
+      detail: "only \(NameList.of(serving)) can serve the claim \(claim)"
         + (path.map { ", from \($0)" } ?? "")
     )
   }

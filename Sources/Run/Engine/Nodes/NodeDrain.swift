@@ -117,7 +117,7 @@ struct NodeDrain: Sendable {
     )
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the pods of \(node) are evicted")
     {
-      var (ending, kept): ([Lag], [Lag]) = ([], [])
+      var (ending, kept): ([PendingCondition], [PendingCondition]) = ([], [])
       try await clients.withAnyAPI { api in
         let pods: [NodePod] = try await api.pods(on: node)
           .filter { $0.moves && first?.contains($0.uid) != false && !(stays && $0.hasEnded) }
@@ -128,7 +128,7 @@ struct NodeDrain: Sendable {
           // A disruption budget does not protect a crashing pod.
           let isBroken: Bool = pod.isCrashing || isRebuild && !pod.isReady
           if let why, !isBroken, !tolerated.contains(pod.workload) {
-            kept.append(Lag(name: pod.workload, text: "\(pod.title): \(why)"))
+            kept.append(PendingCondition(name: pod.workload, text: "\(pod.title): \(why)"))
           } else if !remains {
             if why != nil {
               try await api.delete("/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)")
@@ -136,13 +136,13 @@ struct NodeDrain: Sendable {
             let deadline: Duration = deadlines[pod.uid] ?? Time.now + pod.gracePeriod + .seconds(10)
             deadlines[pod.uid] = deadline
             if isRebuild, Time.now >= deadline { continue }
-            ending.append(Lag(name: "", text: "\(pod.title) is terminating"))
+            ending.append(PendingCondition(name: "", text: "\(pod.title) is terminating"))
           }
         }
       }
       // Only the kubelet confirms the end of a pod, and its machine may have failed just before.
       if kept.isEmpty, !ending.isEmpty, await hasFailed(node) { ending = [] }
-      return WorkloadWait.Look(lags: kept + ending)
+      return WorkloadWait.PollResult(lags: kept + ending)
     }
     guard var stall else { return }
     let isSlow: Bool = !stall.lags.isEmpty && stall.lags.allSatisfy(\.name.isEmpty)

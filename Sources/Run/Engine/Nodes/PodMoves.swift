@@ -39,7 +39,7 @@ struct PodMoves: Sendable, Equatable {
         these nodes were cordoned before, and stay cordoned; pods that fit nowhere else wait for \
         `kubectl uncordon`: 
         """
-          + ShortList.of(cordoned.sorted())
+          + NameList.of(cordoned.sorted())
       )
     }
     warn(
@@ -82,7 +82,7 @@ struct PodMoves: Sendable, Equatable {
     if !tight.isEmpty {
       warnings.append(
         """
-        the other nodes have too little capacity for the pods of \(ShortList.of(tight)): some will \
+        the other nodes have too little capacity for the pods of \(NameList.of(tight)): some will \
         stay Pending
         """
           + (ending.isSuperset(of: tight) ? "" : " until their node is back")
@@ -92,7 +92,7 @@ struct PodMoves: Sendable, Equatable {
 
   private mutating func warn(_ what: String, _ pods: [String]) {
     guard !pods.isEmpty else { return }
-    warnings.append("these pods \(what): \(ShortList.of(pods.sorted()))")
+    warnings.append("these pods \(what): \(NameList.of(pods.sorted()))")
   }
 }
 
@@ -154,7 +154,7 @@ extension ClusterClients {
 extension KubernetesAPI {
   /// Whether the API server supports dry runs.
   func supportsDryRuns() async throws -> Bool {
-    try await release().map { Catalog.standard.has(.trialRequests, at: $0.minor) } ?? true
+    try await release().map { Catalog.standard.has(.serverDryRun, at: $0.minor) } ?? true
   }
 
   /// Whether the operator has the permissions that a drain needs.

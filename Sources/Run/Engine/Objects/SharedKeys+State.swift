@@ -25,7 +25,7 @@ extension ObjectReader {
   /// Returns the bindings without which a renewal would give services a key that has no
   /// permissions.
   func missingRights() async throws -> [ObjectChange] {
-    let all: [ClusterObject] = WorkerRights.bindings(cluster)
+    let all: [ClusterObject] = WorkerRBAC.bindings(cluster)
     let missing: [ClusterObject]? = try await unlessDown {
       try await clients.withAnyAPI { api -> [ClusterObject] in
         var found: [ClusterObject] = []

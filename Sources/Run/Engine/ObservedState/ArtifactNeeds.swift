@@ -18,9 +18,9 @@ extension ClusterSpec {
       architecture: architecture,
       etcd: etcd.version,
       pins: pins,
-      needed: (manages(.servers) ? ArtifactName.hostPrograms + etcdTools : workerPrograms)
-        + chosenPrograms + runtimes(for: architecture, facts: facts)
-        + policyPrograms(for: architecture) + servicePrograms(for: architecture, facts: facts)
+      needed: (manages(.servers) ? ArtifactName.hostBinaries + etcdTools : workerBinaries)
+        + chosenBinaries + runtimes(for: architecture, facts: facts)
+        + policyBinaries(for: architecture) + serviceBinaries(for: architecture, facts: facts)
     )
   }
 
@@ -49,12 +49,12 @@ extension ClusterSpec {
     let hosts = hosts.filter { facts == nil || facts?[$0.name]?.architecture == architecture }
     let used = hosts.flatMap { HandlerArchive.all(on: $0, in: self, facts: facts?[$0.name]) }
     let containerd =
-      hosts.contains(where: ProjectContainerd.isUsed) ? ProjectContainerd.programs : []
+      hosts.contains(where: UpstreamContainerd.isUsed) ? UpstreamContainerd.binaries : []
     return (containerd + HandlerArchive.allCases.filter(used.contains).map(\.rawValue))
       .map(ArtifactName.init(rawValue:))
   }
 
-  private func servicePrograms(for architecture: Architecture, facts: [String: HostFacts]?)
+  private func serviceBinaries(for architecture: Architecture, facts: [String: HostFacts]?)
     -> [ArtifactName]
   {
     guard let host = maintenance.service?.host,
@@ -64,7 +64,7 @@ extension ClusterSpec {
   }
 
   /// kube-router has no build for 32-bit x86, so such hosts are not workers.
-  private func policyPrograms(for architecture: Architecture) -> [ArtifactName] {
+  private func policyBinaries(for architecture: Architecture) -> [ArtifactName] {
     network.policy == .kubeRouter && architecture != .x86 ? [.kubeRouter] : []
   }
 
@@ -73,25 +73,25 @@ extension ClusterSpec {
   }
 
   /// The binaries of EKS workers, which get kube-proxy and the pod network from EKS.
-  private var workerPrograms: [ArtifactName] {
+  private var workerBinaries: [ArtifactName] {
     let minor = kubernetes.version.minor
-    var programs: [ArtifactName] = [
+    var binaries: [ArtifactName] = [
       .kubelet, .bridge, .hostLocal, .loopback, .portmap, .pause, .busybox,
     ]
     switch controlPlane.eks?.authenticator {
-    case .iam: programs.append(.iamAuthenticator)
-    case .kubewright: programs.append(.kubewright)
+    case .iam: binaries.append(.iamAuthenticator)
+    case .kubewright: binaries.append(.kubewright)
     case .awsCLI, .program, nil: break
     }
-    if controlPlane.eks?.hybrid?.usesSystemsManager == false { programs.append(.signingHelper) }
+    if controlPlane.eks?.hybrid?.usesSystemsManager == false { binaries.append(.signingHelper) }
     if !Catalog.standard.has(.kubeletECRCredentials, at: minor) {
-      programs.append(.ecrCredentialProvider)
+      binaries.append(.ecrCredentialProvider)
     }
-    return programs
+    return binaries
   }
 
   /// The binaries of the pod network and the container runtimes.
-  private var chosenPrograms: [ArtifactName] {
+  private var chosenBinaries: [ArtifactName] {
     let usesDocker = hosts(with: .worker).contains { $0.runtime.engine == .docker }
     let hasShim = Catalog.standard.has(.dockershim, at: kubernetes.version.minor)
     var others: [ArtifactName] = usesDocker && !hasShim ? [.criDockerd] : []
@@ -108,7 +108,7 @@ extension ArtifactSource {
       switch source {
       case .published: .published
       case .mirror(let base): .mirror(base)
-      case .folder(let path): .folder(path)
+      case .directory(let path): .directory(path)
       case .bundle(let path): .bundle(path)
       case .build: .build
       }

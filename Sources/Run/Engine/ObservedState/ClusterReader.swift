@@ -45,7 +45,7 @@ struct ClusterReader {
       running.recorded = recorded
       return running
     }
-    running.readyAtFormerServer = try await readyAtFormerServer()
+    running.readyAtPreviousServer = try await readyAtPreviousServer()
     if running.etcd.isEmpty {
       // All members may move to other hosts.
       running.etcd = try await etcdReleases(on: cluster.hosts.filter { !$0.roles.contains(.etcd) })
@@ -60,7 +60,7 @@ struct ClusterReader {
     }
     // An interrupted upgrade may have reached only a host that loses its role now.
     let unasked = facts.filter { host, found in
-      running.releases[host] == nil && found.listening.contains { $0.program == APIServer.name }
+      running.releases[host] == nil && found.listening.contains { $0.binary == APIServer.name }
     }
     guard let newest = running.releases.values.max()?.minor else { return running }
     for (host, found) in try await installations(on: Array(unasked.keys)) {
@@ -100,18 +100,18 @@ struct ClusterReader {
     return nil
   }
 
-  private func readyAtFormerServer() async throws -> [String]? {
+  private func readyAtPreviousServer() async throws -> [String]? {
     // On other workers, haproxy has the same port.
-    let former: [HostSpec] = cluster.hosts.filter { host in
+    let previous: [HostSpec] = cluster.hosts.filter { host in
       !host.roles.contains(.controlPlane)
-        && facts[host.name]?.listening.contains { $0.program == APIServer.name } == true
+        && facts[host.name]?.listening.contains { $0.binary == APIServer.name } == true
     }
-    for host in former {
+    for host in previous {
       guard let nodes = try await withServer(on: host.name, { try await $0.nodes() })
       else { continue }
       return nodes.filter(\.ready).map(\.name)
     }
-    return former.isEmpty ? [] : nil
+    return previous.isEmpty ? [] : nil
   }
 
   /// Returns nil if the host has no API server that answers.
@@ -123,7 +123,7 @@ struct ClusterReader {
     // listening processes.
     let ports = facts[host]?.listening ?? []
     let port =
-      ports.first { $0.program == APIServer.name }
+      ports.first { $0.binary == APIServer.name }
       ?? ports.first { $0.port == cluster.controlPlane.port }
     guard let port = port?.port else { return nil }
     return try await unlessDown {
@@ -147,9 +147,9 @@ struct ClusterReader {
       .compactMapValues { try? $0.get() }
   }
 
-  private func installations(on hosts: [String]) async throws -> [String: Installation] {
+  private func installations(on hosts: [String]) async throws -> [String: InstalledCluster] {
     try await fleet.each(of: hosts) {
-      Installation(try await $0.output(of: EstablishedHost.installationScript))
+      InstalledCluster(try await $0.output(of: ImmutableHostSettings.installationScript))
     }
     .compactMapValues { try? $0.get() }
   }

@@ -21,7 +21,7 @@ struct DepartedHosts {
   /// Returns the departed hosts with the nodes that the observed state has found to be lost.
   func leaving(_ observedState: ObservedState) async throws -> ObservedState.Leaving {
     var leaving: ObservedState.Leaving = observedState.leaving ?? ObservedState.Leaving()
-    let known = try state.formerHosts(in: observedState).filter { fleet[$0.name] != nil }
+    let known = try state.previousHosts(in: observedState).filter { fleet[$0.name] != nil }
     guard observedState.cluster.manages(.allNodes), !known.isEmpty else { return leaving }
     let api = try await unlessDown {
       try await clients.withAnyAPI { (try await $0.nodes(), try await $0.serverAddresses()) }
@@ -81,7 +81,7 @@ struct DepartedHosts {
   {
     // Restored data has the nodes of the original cluster.
     guard observedState.restore == nil else { return false }
-    guard facts.listening.contains(where: { $0.port == 10250 || $0.program == "kubelet" }) else {
+    guard facts.listening.contains(where: { $0.port == 10250 || $0.binary == "kubelet" }) else {
       return true
     }
     let node: JSONValue? = try await clients.withAnyAPI {
@@ -113,14 +113,14 @@ extension KnownHost {
 
 extension StateDirectory {
   /// Returns the departures of the `hosts` that were probed.
-  func departures(of hosts: [HostSpec], _ probes: [String: ProbeResult]) throws -> [Departure] {
+  func departures(of hosts: [HostSpec], _ probes: [String: ProbeResult]) throws -> [HostRemoval] {
     // A damaged record must not keep a host from being reset.
     let recorded = (try? facts()) ?? [:]
     let known: [KnownHost] = (try? knownHosts()) ?? []
     return try hosts.compactMap { host in
       try probes[host.name].map { probe in
         let manifest = try Manifest.parse(probe.manifest).entries
-        var departure = Departure(
+        var departure = HostRemoval(
           host,
           facts: probe.facts,
           recorded: recorded[host.name],

@@ -72,8 +72,8 @@ package struct EKSDiscovery: Sendable {
     if let name, let region, let endpoint = spec.endpoint, let encoded = spec.certificateAuthority {
       let authority = try CertificateAuthority.pem(encoded)
       // An earlier run may have asked EKS.
-      let recorded = try state.eks().flatMap { former in
-        former.cluster == name && former.authority == authority ? former : nil
+      let recorded = try state.eks().flatMap { previous in
+        previous.cluster == name && previous.authority == authority ? previous : nil
       }
       return made(name, region, endpoint, authority, recorded?.serviceNetwork)
     }

@@ -48,10 +48,14 @@ struct EndpointCheck: Sendable {
 
   /// Waits until the endpoint works; a load balancer needs some health checks to find its servers.
   /// - Throws: `Failure` (`deadline`) with the endpoint's problem.
-  func wait(_ gate: HealthCheck, facts: [String: HostFacts]) async throws {
-    let limit = min(gate.timeout, .seconds(60))
-    let poll = Poll(until: Step.Condition.endpointWorks.rawValue, timeout: limit, gate.events)
-    while var failure = try await warning(gate.clients, facts: facts) {
+  func wait(_ healthCheck: HealthCheck, facts: [String: HostFacts]) async throws {
+    let limit = min(healthCheck.timeout, .seconds(60))
+    let poll = Poll(
+      until: Step.Condition.endpointWorks.rawValue,
+      timeout: limit,
+      healthCheck.events
+    )
+    while var failure = try await warning(healthCheck.clients, facts: facts) {
       failure.kind = .deadline
       guard try await poll.again(failure.what, after: .seconds(2)) else { throw failure }
     }
@@ -60,7 +64,7 @@ struct EndpointCheck: Sendable {
   /// Checks that the API servers keep their port, where the load balancer finds them.
   private func requirePort(of endpoint: Endpoint, _ facts: [String: HostFacts]) throws {
     let ports = cluster.hosts(with: .controlPlane).flatMap { facts[$0.name]?.listening ?? [] }
-      .filter { $0.program == "kube-apiserver" }.map(\.port)
+      .filter { $0.binary == "kube-apiserver" }.map(\.port)
     guard let port = ports.first, !ports.contains(apiPort) else { return }
     throw Failure(
       .preflight,
@@ -104,7 +108,7 @@ struct EndpointCheck: Sendable {
       return .ours
     } catch is Failure {
       // Through a forward, refused and dropped connections look the same.
-      let shown = await ShownCertificate.of(host: "127.0.0.1", port: port)
+      let shown = await PeerCertificate.of(host: "127.0.0.1", port: port)
       return shown.map { .foreign($0.description) } ?? .silent
     }
   }

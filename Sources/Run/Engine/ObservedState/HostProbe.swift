@@ -105,9 +105,9 @@ package struct HostProbe: Sendable {
 
   /// Returns why a hybrid node would get no AWS credentials for its certificate.
   private func certificateFault(_ host: HostSpec) -> Failure? {
-    guard let folder = cluster.controlPlane.eks?.hybrid?.certificates else { return nil }
+    guard let directory = cluster.controlPlane.eks?.hybrid?.certificates else { return nil }
     do {
-      _ = try HostCertificate(of: host.name, in: folder)
+      _ = try HostCertificate(of: host.name, in: directory)
       return nil
     } catch { return error as? Failure }
   }
@@ -167,21 +167,21 @@ package struct HostProbe: Sendable {
       return
     }
     guard facts.foreign.isEmpty, !facts.holdsEtcdData,
-      let folder = record.adoptedData(of: member.spec.name)
+      let directory = record.adoptedData(of: member.spec.name)
     else { return }
     // A switch may have the data on flash already, and have lost the link to it.
-    let folders = [folder, "/mnt/flash/kubernetes\(folder)"]
+    let directories = [directory, "/mnt/flash/kubernetes\(directory)"]
     let answer = try await member.run(
       """
-      for folder in \(Shell.command(folders)); do
+      for folder in \(Shell.command(directories)); do
         [ ! -d "$folder/member" ] || printf '%s\\n' "$folder"
       done
 
       """,
-      or: "cannot look for etcd's data in \(folder)",
+      or: "cannot look for etcd's data in \(directory)",
       remedy: "run the same command again"
     )
     let found = answer.split(separator: "\n").map(String.init)
-    facts.etcdData = folders.first(where: found.contains)
+    facts.etcdData = directories.first(where: found.contains)
   }
 }

@@ -32,7 +32,7 @@ package struct JoinCheck: Sendable, Equatable {
       runtimeUnit: member.spec.runtime.engine.unit
     )
     let output = try await member.output(
-      of: probe.program,
+      of: probe.script,
       within: JoinProbe.longest + .seconds(10)
     )
     let evidence = try JoinEvidence.parse(output)

@@ -17,10 +17,10 @@ extension [String: HostFacts] {
   ///
   /// It lasts as long as the instance. The name in the metadata follows the VPC's DHCP options.
   mutating func keepNodeNames(of recorded: Self) {
-    let former = recorded.values.compactMap(\.instance)
+    let previous = recorded.values.compactMap(\.instance)
       .filter { InstanceIdentity.isPrivateDNSName($0.hostname) }
     for (host, found) in self {
-      guard let known = former.first(where: { $0.id == found.instance?.id }) else { continue }
+      guard let known = previous.first(where: { $0.id == found.instance?.id }) else { continue }
       self[host]?.instance?.hostname = known.hostname
     }
   }

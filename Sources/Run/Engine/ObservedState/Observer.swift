@@ -132,9 +132,9 @@ package struct Observer: Sendable {
       }
       observedState = observedState.followed(by: next, objects: changed)
     }
-    let removed = DepartedHosts(state: state, fleet: stateReader.former, clients: clients)
+    let removed = DepartedHosts(state: state, fleet: stateReader.previous, clients: clients)
     observedState = observedState.with(try await removed.leaving(observedState))
-    observedState = try await Consequences(clients: clients).added(to: observedState)
+    observedState = try await ImpactReader(clients: clients).added(to: observedState)
     return ObservedCluster(
       observedState: observedState,
       objects: objects,
@@ -190,7 +190,7 @@ package struct Observer: Sendable {
         scope: .infrastructure
       )
     )
-    observedState = try await Consequences(clients: controlPlane.clients).added(to: observedState)
+    observedState = try await ImpactReader(clients: controlPlane.clients).added(to: observedState)
     return ObservedCluster(
       observedState: observedState,
       objects: objects,
@@ -218,7 +218,7 @@ package struct Observer: Sendable {
     let originals: [String: HostFacts] = try await stateReader.probe.originals(of: facts)
     observedState = observedState.with(ObservedState.Machines(facts: facts, originals: originals))
     try PreflightCheck.check(.answers, of: observedState, for: intent)
-    let departures: [Departure] = try state.departures(of: cluster.hosts, probes)
+    let departures: [HostRemoval] = try state.departures(of: cluster.hosts, probes)
     observedState = observedState.with(ObservedState.Leaving(departures: departures))
     let clients: ClusterClients
     do {
@@ -227,7 +227,7 @@ package struct Observer: Sendable {
       let failure = error as? Failure ?? Failure(.step, "\(error)")
       clients = ClusterClients(cluster: cluster, unavailable: failure)
     }
-    observedState = try await Consequences(clients: clients).added(toReset: observedState)
+    observedState = try await ImpactReader(clients: clients).added(toReset: observedState)
     return ObservedCluster(
       observedState: observedState,
       objects: ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
@@ -237,7 +237,7 @@ package struct Observer: Sendable {
   /// Checks the credentials of the state directory against the facts of hosts.
   package func checkKeys(with facts: [String: HostFacts]) async throws {
     let keys: ObservedState.Keys? = try await stateReader.recordedControlPlane().keys
-    let blank = ObservedState(cluster, record: ObservedState.Record(folder: state.path))
+    let blank = ObservedState(cluster, record: ObservedState.Record(directory: state.path))
     try PreflightCheck.check(.keys, of: blank.with(facts: facts).with(keys), for: intent)
   }
 
@@ -246,7 +246,7 @@ package struct Observer: Sendable {
     let (sharedVersion, etcd, stored) = try (state.sharedVersion(), state.etcd(), state.read())
     if intent != .reset { try stored.requireUnrevoked(cluster.hosts) }
     let record = ObservedState.Record(
-      folder: state.path,
+      directory: state.path,
       lacksKeys: cluster.manages(.keys) && !state.hasAuthorities,
       sharedVersion: sharedVersion,
       etcd: etcd,
@@ -319,7 +319,7 @@ package struct Observer: Sendable {
     let probes = answers.compactMapValues { try? $0.get() }
     var machines = ObservedState.Machines(
       facts: probes.mapValues(\.facts),
-      formerAddresses: addresses
+      previousAddresses: addresses
     )
     try PreflightCheck.check(.answers, of: observedState.with(machines), for: intent)
     machines.skipped = try stateReader.probe.skipped(by: answers, for: intent).merging(failed) {
@@ -365,7 +365,9 @@ package struct Observer: Sendable {
       ($0.host.name, try stateReader.inputs.resources($0))
     }
     let desired = Dictionary(uniqueKeysWithValues: pairs)
-    try await NewRelease(cluster: observedState.cluster, events: events).askPrograms(desired)
+    try await NewRelease(cluster: observedState.cluster, events: events).validateWithBinaries(
+      desired
+    )
     return desired
   }
 

@@ -6,30 +6,30 @@ import Values
 
 extension Fleet {
   /// How many connections a host tries at the same time.
-  private static let trialLimit: Int = 64
+  private static let probeLimit: Int = 64
 
   /// Lets new hosts and the others try each other's ports, and returns warnings.
   /// - Throws: `Failures` (`preflight`) if a connection fails without which a host cannot join.
   func checkPorts(_ observedState: ObservedState) async throws -> [String] {
-    let trials: [PortProbe] = PortProbe.all(in: observedState.cluster, facts: observedState.facts)
+    let probes: [PortProbe] = PortProbe.all(in: observedState.cluster, facts: observedState.facts)
     // One timeout may come from a lost packet, or from a busy host.
-    let suspects: [PortProbe] = try await failing(among: trials).map(\.trial)
+    let suspects: [PortProbe] = try await failing(among: probes).map(\.probe)
     return try PortProbe.judge(try await failing(among: suspects), in: observedState.cluster)
   }
 
   /// A host that cannot run its script proves nothing; the next reading reports it.
-  private func failing(among trials: [PortProbe]) async throws -> [PortProbe.Outcome] {
-    guard !trials.isEmpty else { return [] }
-    let bySource: [String: [PortProbe]] = Dictionary(grouping: trials, by: \.source)
+  private func failing(among probes: [PortProbe]) async throws -> [PortProbe.Outcome] {
+    guard !probes.isEmpty else { return [] }
+    let bySource: [String: [PortProbe]] = Dictionary(grouping: probes, by: \.source)
     let answers: Outcomes<[PortProbe.Outcome]> = try await self.each(of: Array(bySource.keys)) {
       member in
       let own: [PortProbe] = bySource[member.spec.name] ?? []
       var found: [PortProbe.Outcome] = []
-      for start in stride(from: 0, to: own.count, by: Self.trialLimit) {
-        let part: [PortProbe] = Array(own[start...].prefix(Self.trialLimit))
+      for start in stride(from: 0, to: own.count, by: Self.probeLimit) {
+        let part: [PortProbe] = Array(own[start...].prefix(Self.probeLimit))
         let results: [Connection] = try await member.access.connect(to: part.map(\.address))
-        for (trial, result) in zip(part, results) where !trial.passes(with: result) {
-          found.append((trial, result))
+        for (probe, result) in zip(part, results) where !probe.passes(with: result) {
+          found.append((probe, result))
         }
       }
       return found

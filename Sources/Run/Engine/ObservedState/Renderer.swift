@@ -28,19 +28,19 @@ package struct Renderer: Sendable {
     let (cluster, facts) = (observedState.cluster, observedState.facts)
     let userFiles = try UserFiles(reading: cluster.namedFiles)
 
-    let programs = try await programs(for: observedState, naming: naming)
-    let hasUnreadFolder: Bool = await reportUnreadFolders(observedState)
-    let formerHosts = try state.formerHosts(in: observedState).map(\.spec)
+    let binaryFiles = try await binaryFiles(for: observedState, naming: naming)
+    let hasUnreadDirectory: Bool = await reportUnreadDirectories(observedState)
+    let previousHosts = try state.previousHosts(in: observedState).map(\.spec)
     let hasOutage = !observedState.outage.isEmpty
     // Firewalls also stay open for hosts that this run does not read.
-    let isPartial = facts.count < cluster.hosts.count + formerHosts.count
+    let isPartial = facts.count < cluster.hosts.count + previousHosts.count
     let hasRules = cluster.closesPorts || facts.values.contains(where: \.hasFirewall)
     let recorded = isPartial && hasRules ? try state.facts() : [:]
     let shared = SharedFiles(
       cluster,
       podSubnets: observedState.podSubnets,
       otherNodes: observedState.subnets?.otherNodes ?? [],
-      formerHosts: formerHosts,
+      previousHosts: previousHosts,
       facts: recorded.merging(facts) { $1 }
     )
     return cluster.hosts.compactMap { host in
@@ -53,7 +53,7 @@ package struct Renderer: Sendable {
           pki: credentials.pki,
           podSubnets: observedState.podSubnets,
           shared: shared,
-          binaries: programs[found.architecture] ?? [:],
+          binaries: binaryFiles[found.architecture] ?? [:],
           eks: credentials.eks,
           certificate: credentials.certificate,
           etcdInitialCluster: observedState.etcdRecord.initialClusters[host.name],
@@ -65,27 +65,27 @@ package struct Renderer: Sendable {
         )
         context.userFiles = userFiles
         context.hasOutage = hasOutage
-        context.keep(observedState.installed(on: host.name), hasUnreadFolder: hasUnreadFolder)
+        context.keep(observedState.installed(on: host.name), hasUnreadDirectory: hasUnreadDirectory)
         return context
       }
     }
   }
 
   /// Returns whether hosts may have files from a directory that cannot be read now.
-  private func reportUnreadFolders(_ observedState: ObservedState) async -> Bool {
+  private func reportUnreadDirectories(_ observedState: ObservedState) async -> Bool {
     guard observedState.manifests.values.contains(where: { !$0.isEmpty }) else { return false }
-    let folders: [String] = observedState.cluster.artifacts.sources.compactMap {
-      ArtifactSource($0).unreadFolder
+    let directories: [String] = observedState.cluster.artifacts.sources.compactMap {
+      ArtifactSource($0).unreadDirectory
     }
-    for folder in folders {
+    for directory in directories {
       await artifactEvents(
         .note(
-          "the directory \(folder) is empty or cannot be read: nodes keep their images, and binaries "
+          "the directory \(directory) is empty or cannot be read: nodes keep their images, and binaries "
             + "come from the other sources"
         )
       )
     }
-    return !folders.isEmpty
+    return !directories.isEmpty
   }
 
   /// Returns the contexts for credentials, which need no file and no source of binaries.
@@ -115,13 +115,13 @@ package struct Renderer: Sendable {
   }
 
   /// Returns the binaries for each architecture of the hosts.
-  package func programs(for observedState: ObservedState, naming: MemberNaming = .archive)
+  package func binaryFiles(for observedState: ObservedState, naming: MemberNaming = .archive)
     async throws
     -> [Architecture: [String: BinaryFile]]
   {
     let (cluster, facts) = (observedState.cluster, observedState.facts)
     if let binaries = inputs.binaries { return try binaries(cluster) }
-    var programs: [Architecture: [String: BinaryFile]] = [:]
+    var binaryFiles: [Architecture: [String: BinaryFile]] = [:]
     for architecture in Set(facts.values.map(\.architecture)) {
       var request = cluster.artifactRequest(for: architecture, facts: facts)
       // The binaries of a release that the catalog does not know run on this machine to validate
@@ -151,8 +151,8 @@ package struct Renderer: Sendable {
           isOCILayout: image.isOCILayout
         )
       }
-      programs[architecture] = files
+      binaryFiles[architecture] = files
     }
-    return programs
+    return binaryFiles
   }
 }

@@ -42,7 +42,7 @@ struct ServerObserver: Sendable {
         ObservedState.Leaving(lostNodes: observedState.displacedNodes)
       )
     }
-    if !observedState.formerAddresses.isEmpty {
+    if !observedState.previousAddresses.isEmpty {
       let recorded: [String: HostFacts] = (try? state.facts()) ?? [:]
       observedState = observedState.adding(
         warnings: IdentityChecks.copyWarnings(observedState, recorded: recorded)
@@ -93,11 +93,11 @@ struct ServerObserver: Sendable {
     servers.isEndpointBroken =
       endpoint?.host.map { !observedState.apiServers.contains($0) } ?? false
     // The API lists a server's previous address until its lease ends.
-    let former = Set(observedState.formerAddresses.values)
-    servers.running?.apiServers.removeAll(where: former.contains)
+    let previous = Set(observedState.previousAddresses.values)
+    servers.running?.apiServers.removeAll(where: previous.contains)
     // `DepartedHosts` looks at the hosts that have left the spec.
     var known = cluster
-    known.hosts += stateReader.former.members.map(\.spec)
+    known.hosts += stateReader.previous.members.map(\.spec)
     for warning in [endpoint?.description].compactMap(\.self)
       + (isServed ? servers.running?.warnings(of: known) ?? [] : [])
     {

@@ -30,12 +30,12 @@ package struct StateReader: Sendable {
   package var state: StateDirectory
   let fleet: Fleet
   /// The hosts that have left the spec, as far as they are known.
-  package let former: Fleet
+  package let previous: Fleet
   package let artifacts: ArtifactStore
   private(set) var events: EventSink
   package private(set) var artifactEvents: @Sendable (ArtifactEvent) async -> Void
   private let simulated: ReaderInputs?
-  let followed = FollowedServers()
+  let followed = ReconnectedServers()
   /// The workloads, as `NAMESPACE/NAME`, and the findings that may regress in this run.
   package var tolerated: Set<String> = []
 
@@ -44,13 +44,13 @@ package struct StateReader: Sendable {
     cluster: ClusterSpec,
     state: StateDirectory,
     fleet: Fleet,
-    former: Fleet = Fleet(members: []),
+    previous: Fleet = Fleet(members: []),
     artifacts: ArtifactStore,
     events: @escaping EventSink,
     artifactEvents: @escaping @Sendable (ArtifactEvent) async -> Void,
     inputs: ReaderInputs? = nil
   ) {
-    (self.cluster, self.state, self.fleet, self.former) = (cluster, state, fleet, former)
+    (self.cluster, self.state, self.fleet, self.previous) = (cluster, state, fleet, previous)
     (self.artifacts, self.events, self.artifactEvents) = (artifacts, events, artifactEvents)
     simulated = inputs
   }
@@ -61,7 +61,7 @@ package struct StateReader: Sendable {
       cluster: cluster,
       state: state,
       fleet: fleet,
-      former: former,
+      previous: previous,
       artifacts: artifacts,
       events: events,
       artifactEvents: artifactEvents,

@@ -40,7 +40,7 @@ package struct RebootObserver: Sendable {
     let etcd = try await EtcdObserver(cluster: cluster, state: state, fleet: fleet)
       .observe(observedState.facts, clients, stateReader.events)
     observedState = observedState.with(etcd).with(
-      try await Consequences(clients: clients).nodes(of: cluster)
+      try await ImpactReader(clients: clients).nodes(of: cluster)
     )
     let drained = Planner.drainedNodes(request, observedState)
     let moves = try await unlessDown {
@@ -63,10 +63,10 @@ package struct RebootObserver: Sendable {
     let names: String = pods.map { TerminalText.escape($0.node) }.distinct.joined(separator: " ")
     throw Failure(
       .preflight,
-      "these pods would stay down after the reboot: \(ShortList.of(pods.map(\.title)))",
+      "these pods would stay down after the reboot: \(NameList.of(pods.map(\.title)))",
       why: "they can run only on their current node, and it is cordoned",
       remedy: "run `kubectl uncordon \(names)` first; to leave them down until then, add "
-        + pods.map { Lag(name: $0.workload, text: "") }.options
+        + pods.map { PendingCondition(name: $0.workload, text: "") }.options
     )
   }
 

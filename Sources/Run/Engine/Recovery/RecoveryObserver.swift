@@ -20,7 +20,7 @@ package struct RecoveryObserver: Sendable {
   private var cluster: ClusterSpec { stateReader.cluster }
 
   /// Returns the facts of the cluster's hosts, and their files in the order of the spec.
-  package func hosts() async throws -> (ObservedState, [SurvivingFiles]) {
+  package func hosts() async throws -> (ObservedState, [RecoverableFiles]) {
     var record: ObservedState.Record = try observer.records().record
     (record.lacksKeys, record.recovery) = (false, nil)
     let answers = try await stateReader.probe.each()
@@ -55,9 +55,9 @@ package struct RecoveryObserver: Sendable {
     return (observedState, cluster.hosts.compactMap { files[$0.name] })
   }
 
-  @Sendable private func read(_ member: Fleet.Member) async throws -> SurvivingFiles {
+  @Sendable private func read(_ member: Fleet.Member) async throws -> RecoverableFiles {
     let result: ScriptResult = try await member.transport.run(
-      script: SurvivingFiles.script(for: member.spec),
+      script: RecoverableFiles.script(for: member.spec),
       deadline: .seconds(60),
       onLine: { _ in }
     )
@@ -70,13 +70,15 @@ package struct RecoveryObserver: Sendable {
         remedy: Applier.continueRemedy
       )
     }
-    return SurvivingFiles(of: member.spec, output: result.standardOutput)
+    return RecoverableFiles(of: member.spec, output: result.standardOutput)
   }
 
   /// Compares the servers with the keys that the state directory has by now.
-  package func servers(of hosts: ObservedState) async throws -> (ObservedCluster, AccessOrder) {
+  package func servers(of hosts: ObservedState) async throws -> (
+    ObservedCluster, AccessRecoverySteps
+  ) {
     let servers: ObservedState = hosts.with(facts: hosts.facts.filter { hosts.hasServer($0.key) })
-    let (drafted, controlPlane) = try await OwnControlPlane.read(
+    let (drafted, controlPlane) = try await SelfManagedControlPlane.read(
       .draft(.renew),
       after: servers,
       stateReader
@@ -93,7 +95,7 @@ package struct RecoveryObserver: Sendable {
     let objects = ObjectReader(cluster: cluster, podSubnets: [:], clients: clients)
     return (
       ObservedCluster(observedState: observedState, objects: objects),
-      try AccessOrder(observedState, etcd)
+      try AccessRecoverySteps(observedState, etcd)
     )
   }
 

@@ -6,7 +6,7 @@ import Values
 
 extension ClusterClients {
   /// Removes the CAs that the state directory no longer trusts; no API server may still have them.
-  package func withdrawFormerAuthorities() async throws {
+  package func withdrawPreviousAuthorities() async throws {
     guard let pki else { return }
     try await withAnyAPI { api in
       guard let found = try await api.get(PublishedAuthorities.path),

@@ -44,17 +44,17 @@ struct OldPods {
   /// Warns about the pods from before `mark` that nothing would replace.
   /// - Throws: `Failure` (`step`) if there are others.
   func requireNone(before mark: String, stranded: Set<String>) async throws {
-    let old: [(title: String, fate: PodOutcome)] = try await clients.withAnyAPI { api in
+    let old: [(title: String, outcome: PodOutcome)] = try await clients.withAnyAPI { api in
       try await api.skim("/api/v1/pods") { pod in
-        fate(of: pod, mark, stranded).map { (title: NodePod(pod).title, fate: $0) }
+        outcome(of: pod, mark, stranded).map { (title: NodePod(pod).title, outcome: $0) }
       }.compactMap(\.self)
     }
     let advice: [(PodOutcome, String)] = [
       (.unowned, "restart them yourself"),
       (.stranded, "restart their StatefulSets when all of their pods have a working node"),
     ]
-    for (fate, what) in advice {
-      let titles: [String] = old.filter { $0.fate == fate }.map(\.title)
+    for (outcome, what) in advice {
+      let titles: [String] = old.filter { $0.outcome == outcome }.map(\.title)
       guard !titles.isEmpty else { continue }
       await events(
         .note(
@@ -64,7 +64,7 @@ struct OldPods {
         )
       )
     }
-    let endangered: [String] = old.filter { $0.fate == .endangered }.map(\.title)
+    let endangered: [String] = old.filter { $0.outcome == .endangered }.map(\.title)
     guard endangered.isEmpty else {
       throw Failure(
         .step,
@@ -78,7 +78,7 @@ struct OldPods {
           + "for a workload that does not use the API, add --tolerate NAMESPACE/NAME"
       )
     }
-    let replaced: [String] = old.filter { $0.fate == .replaceable }.map(\.title)
+    let replaced: [String] = old.filter { $0.outcome == .replaceable }.map(\.title)
     guard !replaced.isEmpty else { return }
     throw Failure(
       .step,
@@ -94,7 +94,8 @@ struct OldPods {
   }
 
   /// Returns nil for a pod that is new, or does not run.
-  private func fate(of object: JSONValue, _ mark: String, _ stranded: Set<String>) -> PodOutcome? {
+  private func outcome(of object: JSONValue, _ mark: String, _ stranded: Set<String>) -> PodOutcome?
+  {
     let pod: NodePod = NodePod(object)
     guard pod.isRunning, !pod.isLeaving, !absentNodes.contains(pod.node), pod.created < mark,
       object["metadata"]?["annotations"]?[RestartedWorkload.annotation]?.string != mark

@@ -18,7 +18,7 @@ struct RestartedWorkload: Sendable {
   let mark: String?
   let podMark: String?
   /// Why the workload does not replace all pods by itself.
-  var obstacle: String?
+  var blocker: String?
   private let readyBefore: Int?
   /// Whether its rollout may stop a pod before the successor is ready.
   let losesPods: Bool
@@ -34,8 +34,11 @@ struct RestartedWorkload: Sendable {
   func due(after restart: String) -> Int {
     podMark == restart ? readyBefore ?? workload.available : workload.available
   }
-  var lag: Lag {
-    Lag(name: workload.name, text: "\(workload.title) (\(workload.missing ?? "complete"))")
+  var lag: PendingCondition {
+    PendingCondition(
+      name: workload.name,
+      text: "\(workload.title) (\(workload.missing ?? "complete"))"
+    )
   }
 
   /// Reads an item of a list, which does not name its kind.
@@ -43,7 +46,7 @@ struct RestartedWorkload: Sendable {
     let (metadata, spec) = (object["metadata"], object["spec"])
     let template: JSONValue? = spec?["template"]
     workload = Workload(object, kind)
-    obstacle = workload.hold?.rawValue
+    blocker = workload.hold?.rawValue
     mark = metadata?["annotations"]?[Self.annotation]?.string
     readyBefore = metadata?["annotations"]?[Self.readyAnnotation]?.string.flatMap { Int($0) }
     podMark = template?["metadata"]?["annotations"]?[Self.annotation]?.string

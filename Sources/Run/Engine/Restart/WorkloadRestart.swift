@@ -39,7 +39,7 @@ package struct WorkloadRestart: Sendable {
   package var isUrgent: Bool = false
   /// Whether workloads may lack pods just because they have not restarted.
   var isRepair: Bool = false
-  var between: BetweenHosts?
+  var between: RolloutChecks?
   /// How long ago an API server last started.
   var serverAge: Duration?
 
@@ -66,7 +66,7 @@ package struct WorkloadRestart: Sendable {
     self.init(clients, so: purpose, timeout: timeout, events: stateReader.events)
     (tolerated, self.isRepair) = (stateReader.tolerated, isRepair)
     guard !isRepair else { return }
-    between = BetweenHosts(clients, stateReader)
+    between = RolloutChecks(clients, stateReader)
     let servers: [String] = clients.cluster.hosts(with: .controlPlane).map(\.name)
     serverAge = try await stateReader.fleet.apiStarts(on: servers).values.map(\.age).min()
   }
@@ -93,9 +93,9 @@ package struct WorkloadRestart: Sendable {
     let mark = begun ?? "\(Timestamp.now()) \(key)"
     for index in found.indices
     where stranded.contains(found[index].uid) && found[index].podMark != mark
-      && found[index].obstacle == nil
+      && found[index].blocker == nil
     {
-      found[index].obstacle = "one of its pods has no working node"
+      found[index].blocker = "one of its pods has no working node"
     }
     // Workloads that were broken at the start do not block the run; workloads that break during it
     // do.
@@ -106,13 +106,13 @@ package struct WorkloadRestart: Sendable {
     )
     if !isRepair { old.broken = Set(found.filter { excused.contains($0.path) }.map(\.name)) }
     var left: [String] = []
-    for workload in found where workload.obstacle != nil {
-      left.append("\(workload.title) (\(workload.obstacle ?? ""))")
+    for workload in found where workload.blocker != nil {
+      left.append("\(workload.title) (\(workload.blocker ?? ""))")
       // The workload's own annotation restarts nothing, but tells the next run when this restart
       // began.
       if workload.mark != mark { _ = try await patch(workload, own: mark, pods: nil) }
     }
-    found.removeAll { $0.obstacle != nil }
+    found.removeAll { $0.blocker != nil }
     let earlier: [RestartedWorkload] = found.filter {
       $0.podMark == mark && !tolerated.contains($0.name)
     }
@@ -151,7 +151,7 @@ package struct WorkloadRestart: Sendable {
   {
     let all: [RestartedWorkload] = try await unlessDown { try await workloads(clients) } ?? []
     return all.filter { $0.available > 0 && !tolerated.contains($0.name) }.compactMap { workload in
-      workload.obstacle.map {
+      workload.blocker.map {
         "\(workload.title) does not restart by itself (\($0)), so the run may stop at its pods; if they do not use the API, add --tolerate \(workload.name)"
       }
     }
@@ -230,7 +230,9 @@ package struct WorkloadRestart: Sendable {
         "the disruption budget of \(workload.title) allows its restart",
         remedy: remedy
       ) {
-        try await refusal(toStop: workload).map { [Lag(name: workload.name, text: $0)] } ?? []
+        try await refusal(toStop: workload).map {
+          [PendingCondition(name: workload.name, text: $0)]
+        } ?? []
       }
     }
   }
@@ -267,10 +269,10 @@ package struct WorkloadRestart: Sendable {
       }
       // Crash loops come and go, so only the best result so far counts.
       let progress: Int = found.reduce(found.count - waiting.count) { $0 + $1.updated }
-      return WorkloadWait.Look(lags: waiting.map(\.lag), progress: progress)
+      return WorkloadWait.PollResult(lags: waiting.map(\.lag), progress: progress)
     }
     guard let stall else { return [] }
-    let stuck: [Lag] = waiting.filter {
+    let stuck: [PendingCondition] = waiting.filter {
       !tolerated.contains($0.name)
         && (!excused.contains($0.path) || $0.available < before[$0.path]?.due(after: mark) ?? 0)
     }.map(\.lag)
@@ -314,7 +316,7 @@ package struct WorkloadRestart: Sendable {
     let pinned: [String] = try await clients.podsNeedingCordonedNodes().map(\.workload)
     for index in found.indices
     where found[index].kind != .daemonSet && pinned.contains(found[index].name) {
-      found[index].obstacle = "a new pod could not start on its cordoned node"
+      found[index].blocker = "a new pod could not start on its cordoned node"
     }
     return found
   }

@@ -28,7 +28,7 @@ package struct RestoreValidator: Sendable {
 
   /// `upload` is the snapshot of a backup on this machine, with its size in bytes.
   /// - Throws: `Failure` or `Failures` if the data is missing or damaged, or a member lacks room.
-  package func prove(upload: (file: String, size: Int)?) async throws -> DataReport {
+  package func validate(upload: (file: String, size: Int)?) async throws -> DataReport {
     guard let seed = fleet[record.seed] else {
       throw Failure(.internalError, "there is no connection to \(record.seed)")
     }
@@ -50,7 +50,7 @@ package struct RestoreValidator: Sendable {
       }
       snapshot = [path]
     }
-    guard let report = DataReport(try await run(.prove, snapshot, on: seed)) else {
+    guard let report = DataReport(try await run(.validate, snapshot, on: seed)) else {
       throw failure(on: record.seed, why: "the response from etcd is incomplete")
     }
     _ = try await fleet.all(of: observedState.names(with: .etcd).filter { $0 != record.seed }) {

@@ -24,7 +24,7 @@ struct Restorer: Sendable {
       let state: StateDirectory = stateReader.state
       // The data names previous hosts, which may run the original cluster.
       if restore?.phase == .serving {
-        try state.forgetHosts(state.formerHosts(of: observedState.cluster).map(\.name))
+        try state.forgetHosts(state.previousHosts(of: observedState.cluster).map(\.name))
         try state.recordHosts(of: observedState, at: .restored)
       }
       try state.update { $0.set(restore: restore, etcd: etcd) }

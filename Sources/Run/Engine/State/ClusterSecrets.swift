@@ -24,12 +24,14 @@ package struct ClusterSecrets {
   /// Without `decrypts`, an encrypted file counts only if this run has opened it already.
   package init(of cluster: ClusterSpec, state: StateDirectory?, decrypts: Bool = false) {
     self.decrypts = decrypts
-    let folders = [state?.pki, cluster.controlPlane.eks?.hybrid?.certificates].compactMap(\.self)
-    for folder in folders {
-      for name in (try? FileManager.default.subpathsOfDirectory(atPath: folder)) ?? []
+    let directories = [state?.pki, cluster.controlPlane.eks?.hybrid?.certificates].compactMap(
+      \.self
+    )
+    for directory in directories {
+      for name in (try? FileManager.default.subpathsOfDirectory(atPath: directory)) ?? []
       where name.hasSuffix(".key") || name.hasPrefix("encryption/") {
         // The name of a key may stand before a colon.
-        guard let bytes = read("\(folder)/\(name)") else { continue }
+        guard let bytes = read("\(directory)/\(name)") else { continue }
         add(line: Array(bytes.split(separator: UInt8(ascii: ":")).last ?? []))
       }
     }

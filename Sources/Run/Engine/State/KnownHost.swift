@@ -59,7 +59,7 @@ package struct KnownHost: Sendable, Equatable, Codable {
   /// Compares its machine with the one that a spec has under its name.
   ///
   /// A previous machine has no identity if it was down since before Kubewright wrote them.
-  func holder(for host: HostSpec, with facts: HostFacts) -> Departure.Holder {
+  func holder(for host: HostSpec, with facts: HostFacts) -> HostRemoval.Holder {
     guard let machine, facts.manifestCluster != nil, facts.identity?.id != machine,
       !hasLogin(of: host)
     else { return .same(nodeIP) }
@@ -75,16 +75,16 @@ package struct KnownHost: Sendable, Equatable, Codable {
 }
 
 /// How the hosts of a reset relate to the recorded etcd cluster.
-package enum ResetReach: Sendable {
+package enum ResetScope: Sendable {
   case member
   /// etcd has moved from these hosts to other hosts, as in a restore.
-  case formerMembers
+  case previousMembers
   case noMember
 }
 
 extension StateRecord {
   /// Returns the control planes that `specs` have without that role; their machines may be new.
-  func formerControlPlanes(among specs: [HostSpec]) -> [KnownHost] {
+  func previousControlPlanes(among specs: [HostSpec]) -> [KnownHost] {
     specs.filter { !$0.roles.contains(.controlPlane) }.compactMap { spec in
       guard var known = hosts.first(where: { $0.name == spec.name && $0.hasLogin(of: spec) }),
         known.roles.contains(.controlPlane)
@@ -117,10 +117,10 @@ extension StateDirectory {
   /// place.
   package func previousLogins(of cluster: ClusterSpec) throws -> [HostSpec] {
     let present: [SSHSpec] = cluster.hosts.compactMap(\.ssh)
-    return try formerHosts(of: cluster).map { known in
+    return try previousHosts(of: cluster).map { known in
       var host: HostSpec = known.spec
       guard let key = known.ssh.identityFile else { return host }
-      let path: String = ClusterSpec.resolved(key, besideSpec: specDirectory, home: Self.home)
+      let path: String = ClusterSpec.resolved(key, besideSpec: specPathPrefix, home: Self.home)
       let alike: SSHSpec? = present.first { $0.user == known.ssh.user } ?? present.first
       host.ssh?.identityFile = access(path, F_OK) == 0 ? path : alike?.identityFile
       return host
@@ -128,7 +128,7 @@ extension StateDirectory {
   }
 
   /// With a final slash, as the paths of the spec begin.
-  private var specDirectory: String {
+  private var specPathPrefix: String {
     let parts: [Substring] = path.split(separator: "/", omittingEmptySubsequences: false).dropLast(
       2
     )
@@ -141,7 +141,7 @@ extension StateDirectory {
 
   /// Returns a path of the spec as every checkout can resolve it.
   private func portable(_ file: String) -> String {
-    if file.hasPrefix(specDirectory) { return String(file.dropFirst(specDirectory.count)) }
+    if file.hasPrefix(specPathPrefix) { return String(file.dropFirst(specPathPrefix.count)) }
     return file.hasPrefix(Self.home + "/") ? "~" + file.dropFirst(Self.home.count) : file
   }
 
@@ -157,7 +157,7 @@ extension StateDirectory {
   ///
   /// A host whose `nodeIP` another host has was renamed or is gone: `ObservedState.displacedNodes`
   /// shows which.
-  package func formerHosts(of cluster: ClusterSpec) throws -> [KnownHost] {
+  package func previousHosts(of cluster: ClusterSpec) throws -> [KnownHost] {
     try knownHosts().filter { known in
       !cluster.hosts.contains { $0.name == known.name || $0.nodeIP == known.nodeIP }
     }
@@ -165,15 +165,15 @@ extension StateDirectory {
 
   /// Returns the hosts that have left the spec; none if the run bootstraps a cluster elsewhere,
   /// because they serve the original.
-  func formerHosts(in observedState: ObservedState) throws -> [KnownHost] {
+  func previousHosts(in observedState: ObservedState) throws -> [KnownHost] {
     let isCopy: Bool =
       try observedState.etcd?.reusesKeys == true
       && !knows(.controlPlane, among: observedState.cluster.hosts)
-    return isCopy ? [] : try formerHosts(of: observedState.cluster)
+    return isCopy ? [] : try previousHosts(of: observedState.cluster)
   }
 
   /// Which hosts of etcd a reset reaches; an interrupted one may have wiped them already.
-  package func reach(of observedState: ObservedState) throws -> ResetReach {
+  package func reach(of observedState: ObservedState) throws -> ResetScope {
     let hosts: [HostSpec] = try observedState.departures.filter { !$0.isReplaced }.map(\.host)
       .filter {
         let facts: HostFacts? = observedState.facts[$0.name]
@@ -183,7 +183,7 @@ extension StateDirectory {
     guard !hosts.isEmpty else { return .noMember }
     let record: EtcdRecord = try etcd()
     guard record.isFormed, !record.initialClusters.isEmpty else { return .member }
-    return hosts.contains { record.initialClusters[$0.name] != nil } ? .member : .formerMembers
+    return hosts.contains { record.initialClusters[$0.name] != nil } ? .member : .previousMembers
   }
 
   /// Whether one of `specs` is where the record has a host with this role.
@@ -215,8 +215,8 @@ extension StateDirectory {
     }
     // A renamed machine has not left.
     let staying = Set<String>(hosts.compactMap(\.machine))
-    let former: [KnownHost] = try formerHosts(in: observedState)
-    try record(knownHosts: former.filter { $0.machine.map(staying.contains) != true } + hosts)
+    let previous: [KnownHost] = try previousHosts(in: observedState)
+    try record(knownHosts: previous.filter { $0.machine.map(staying.contains) != true } + hosts)
     if isDone { try update { $0.forgetAdoptedKubelets(except: Array(observedState.skipped.keys)) } }
     let removed: [String: RemovedHost] = try read().removedHosts ?? [:]
     let rest: [String: RemovedHost] = removed.filter { gone in

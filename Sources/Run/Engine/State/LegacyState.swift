@@ -87,7 +87,7 @@ private struct PreviousEtcd: Decodable {
     let phase: EtcdPhase =
       switch (isFormed, entrances.isEmpty) {
       case (false, true): .none
-      case (false, false): .founding
+      case (false, false): .bootstrapping
       case (true, true): .adopted
       case (true, false): .running
       }

@@ -33,10 +33,10 @@ final class RecordFiles: RecordStore {
   private var file: String { path + "/state.json" }
 
   func read() throws -> StateRecord {
-    let former = LegacyState(path: path)
-    if let record = try former.record() { return record }
+    let previous = LegacyState(path: path)
+    if let record = try previous.record() { return record }
     guard let bytes = try JSONRecord.bytes(of: file) else {
-      guard former.isRetired else { return StateRecord() }
+      guard previous.isRetired else { return StateRecord() }
       throw Failure(.state, "\(file) is missing", remedy: JSONRecord.remedy)
     }
     if let last = last.withLock({ $0 }), last.bytes == bytes { return last.record }

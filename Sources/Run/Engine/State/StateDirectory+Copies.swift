@@ -18,20 +18,20 @@ extension StateDirectory {
   /// later archive, and so refuse it before they change anything.
   package static let archiveName = "state"
 
-  /// The state directory of an archive that was unpacked into `folder`.
-  package init(unpackedIn folder: String) {
-    let inner = "\(folder)/\(Self.archiveName)"
-    self.init(path: access(inner, F_OK) == 0 ? inner : folder)
+  /// The state directory of an archive that was unpacked into `directory`.
+  package init(unpackedIn directory: String) {
+    let inner = "\(directory)/\(Self.archiveName)"
+    self.init(path: access(inner, F_OK) == 0 ? inner : directory)
   }
 
   /// The directory that contains the spec.
-  package var specFolder: String {
+  package var specDirectory: String {
     path.split(separator: "/", omittingEmptySubsequences: false).dropLast(2).joined(separator: "/")
   }
 
-  /// Copies the keys and the record into `folder`, for an archive.
-  package func export(into folder: String) throws {
-    let copy = StateDirectory(path: "\(folder)/\(Self.archiveName)")
+  /// Copies the keys and the record into `directory`, for an archive.
+  package func export(into directory: String) throws {
+    let copy = StateDirectory(path: "\(directory)/\(Self.archiveName)")
     let record = try read()
     try Self.make(copy.path)
     try copy.replaceKeys { try FileManager.default.copyItem(atPath: pki, toPath: $0) }
@@ -49,7 +49,9 @@ extension StateDirectory {
     var record: StateRecord = try copy.read()
     let known: [KnownHost] = try read().hosts
     let others: [HostSpec] = specs.filter { spec in !known.contains { $0.name == spec.name } }
-    record.hosts = (known + record.formerControlPlanes(among: others)).sorted { $0.name < $1.name }
+    record.hosts = (known + record.previousControlPlanes(among: others)).sorted {
+      $0.name < $1.name
+    }
     record.endRestore()
     try install(record, keysOf: copy)
   }
@@ -92,10 +94,10 @@ extension StateDirectory {
 
   /// Copies the keys and the record into a directory inside this one, and returns its path.
   package func setAside() throws -> String {
-    let folder = "\(path)/unshared-\(try digest().short)"
-    try Self.make(folder)
-    try export(into: folder)
-    return folder
+    let directory = "\(path)/unshared-\(try digest().short)"
+    try Self.make(directory)
+    try export(into: directory)
+    return directory
   }
 
   /// The digest of the keys and the record.
@@ -107,7 +109,7 @@ extension StateDirectory {
   func keyLines() throws -> [String] {
     try FileManager.default.subpathsOfDirectory(atPath: pki).sorted().compactMap { name in
       let file: String = "\(pki)/\(name)"
-      let bytes: Data? = PathKind(at: file) == .folder ? nil : try JSONRecord.bytes(of: file)
+      let bytes: Data? = PathKind(at: file) == .directory ? nil : try JSONRecord.bytes(of: file)
       return bytes.map { "\(name) \(Digest(of: $0))\n" }
     }
   }

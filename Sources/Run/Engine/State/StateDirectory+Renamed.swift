@@ -11,8 +11,8 @@ extension StateDirectory {
       !$0.contains(".") && StateDirectory(path: "\(parent)/\($0)").hasAuthorities
     }
     guard !hasAuthorities, !names.isEmpty else { return MissingKeys.remedy }
-    let former: String = names.map { "'\($0)'" }.joined(separator: " or ")
-    return "if you have renamed the cluster, set metadata.name back to \(former)\n  "
+    let previous: String = names.map { "'\($0)'" }.joined(separator: " or ")
+    return "if you have renamed the cluster, set metadata.name back to \(previous)\n  "
       + MissingKeys.remedy
   }
 }

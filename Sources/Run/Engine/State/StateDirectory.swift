@@ -28,8 +28,8 @@ package struct StateDirectory: Sendable {
   ///   - cluster: the cluster's name, already validated as a DNS label.
   package init(besideSpec specPath: String, cluster: String) {
     let slash = specPath.lastIndex(of: "/")
-    let folder = slash.map { String(specPath[..<$0]) } ?? "."
-    self.init(path: "\(folder.isEmpty ? "/" : folder)/.kubewright/\(cluster)")
+    let directory = slash.map { String(specPath[..<$0]) } ?? "."
+    self.init(path: "\(directory.isEmpty ? "/" : directory)/.kubewright/\(cluster)")
   }
 
   init(path: String) {
@@ -44,18 +44,18 @@ package struct StateDirectory: Sendable {
   /// - Throws: `Failure` (`state`).
   package func create() throws {
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
-    for folder in [parent, path, path + "/facts"] { try Self.make(folder) }
+    for directory in [parent, path, path + "/facts"] { try Self.make(directory) }
     // Specs are often shared with git, and the keys must not be.
     let ignored = parent + "/.gitignore"
     if access(ignored, F_OK) != 0 { try AtomicFile.write(Array("*\n".utf8), to: ignored) }
   }
 
-  static func make(_ folder: String) throws {
-    guard mkdir(folder, 0o700) != 0 else { return StateOwner.keep(folder) }
+  static func make(_ directory: String) throws {
+    guard mkdir(directory, 0o700) != 0 else { return StateOwner.keep(directory) }
     guard errno != EEXIST else { return }
     throw Failure(
       .state,
-      "cannot create the state directory \(folder)",
+      "cannot create the state directory \(directory)",
       why: String(cString: strerror(errno)),
       remedy: "make the spec's directory writable, or copy the spec to another one"
     )

@@ -114,9 +114,9 @@ package struct StateRecord: Sendable, Equatable, Codable {
 
   /// Records a restore's progress; nil means that it was undone.
   mutating func set(restore next: RestoreRecord?, etcd: EtcdRecord) {
-    let former: RestoreRecord? = endedRestore ?? formerRestore
-    formerRestore = next?.phase == .stopped ? former : nil
-    (restore, self.etcd) = (next ?? former, etcd)
+    let previous: RestoreRecord? = endedRestore ?? formerRestore
+    formerRestore = next?.phase == .stopped ? previous : nil
+    (restore, self.etcd) = (next ?? previous, etcd)
   }
 
   /// Ends the restore in a backup's record, where it can be neither continued nor undone.

@@ -10,7 +10,7 @@ enum WatchBaseline: Sendable, Equatable {
   case counted(OpenWatches)
   case unknown
 
-  enum Turn: Sendable, Equatable {
+  enum Phase: Sendable, Equatable {
     /// The step may end watches.
     case count
     /// The step may add watches, which would hide missing ones.
@@ -32,7 +32,7 @@ enum WatchBaseline: Sendable, Equatable {
     return .unknown
   }
 
-  static func turn(before step: Step, servers: [String]) -> Turn {
+  static func turn(before step: Step, servers: [String]) -> Phase {
     switch step.action {
     case .change where step.stage == .etcd || step.stage == .controlPlane: .count
     case .change where step.stage == .workers: .discard

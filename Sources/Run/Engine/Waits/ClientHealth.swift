@@ -8,7 +8,7 @@ import Spec
 import Values
 
 /// The starts of API servers after which all clients have connected again, for all plans of a run.
-actor FollowedServers {
+actor ReconnectedServers {
   private var starts: [String: String] = [:]
 
   func record(_ found: [String: ServiceStart]) { starts = found.mapValues { $0.earliest } }
@@ -25,22 +25,22 @@ actor FollowedServers {
 /// Until then a proxy sends requests to pods that have moved, and a kubelet does not terminate them.
 struct ClientHealth {
   let health: StageHealth
-  let followed: FollowedServers
+  let followed: ReconnectedServers
 
   private static let backoff = ClientEvidence.backoff
 
-  private var gate: HealthCheck { health.gate }
+  private var healthCheck: HealthCheck { health.healthCheck }
 
   private var gauge: String {
     Catalog.standard.fact(.watchGauge, at: health.observedState.cluster.kubernetes.version.minor)
   }
 
   /// Returns the baseline that holds once `step` has begun.
-  func baseline(_ former: WatchBaseline, before step: Step) async throws -> WatchBaseline {
+  func baseline(_ previous: WatchBaseline, before step: Step) async throws -> WatchBaseline {
     let servers = health.observedState.apiServers
     let turn = WatchBaseline.turn(before: step, servers: servers)
     if turn == .discard { return .unknown }
-    guard turn == .count, former == .uncounted else { return former }
+    guard turn == .count, previous == .uncounted else { return previous }
     // The count would lack the clients of a server that is left out, and those in their backoff.
     guard health.observedState.outage.isEmpty, !gauge.isEmpty else { return .unknown }
     let found = try await health.fleet.apiStarts(on: servers)
@@ -53,34 +53,36 @@ struct ClientHealth {
   func awaitClients(of hosts: [String], baseline: WatchBaseline) async throws {
     let found = try await health.fleet.apiStarts(on: hosts)
     let age = await followed.youngest(of: found) ?? Self.backoff
-    func rest(of limit: Duration) -> Duration { min(limit, gate.timeout) - age }
+    func rest(of limit: Duration) -> Duration { min(limit, healthCheck.timeout) - age }
     let what = Step.Condition.nodesFollow.rawValue
-    guard case .counted(let former) = baseline else {
-      let poll = Poll(until: what, timeout: rest(of: Self.backoff), gate.events)
+    guard case .counted(let previous) = baseline else {
+      let poll = Poll(until: what, timeout: rest(of: Self.backoff), healthCheck.events)
       _ = try await poll.again("up to 60 s", after: rest(of: Self.backoff))
       return
     }
-    let poll = Poll(until: what, timeout: Self.backoff * 3, gate.events)
-    var evidence = ClientEvidence(baseline: former)
+    let poll = Poll(until: what, timeout: Self.backoff * 3, healthCheck.events)
+    var evidence = ClientEvidence(baseline: previous)
     while true {
       let renewed = try await renewals()
       let counted = try await watches(of: hosts)
       guard let reason = evidence.add(counted, renewals: renewed) else { break }
       // Leaders renew every 2 s, so a confirmation that has begun gets the time to finish.
-      let grace: Duration = counted == former ? .seconds(10) : .zero
+      let grace: Duration = counted == previous ? .seconds(10) : .zero
       guard poll.elapsed < max(rest(of: evidence.limit), .zero) + grace,
         try await poll.again(reason, after: .seconds(2))
       else {
-        await gate.events(.note("  clients of the API have had time to connect again (\(reason))"))
+        await healthCheck.events(
+          .note("  clients of the API have had time to connect again (\(reason))")
+        )
         return
       }
     }
     await followed.record(found)
-    await gate.events(.note("  all clients of the API have connected again"))
+    await healthCheck.events(.note("  all clients of the API have connected again"))
   }
 
   private func watches(of hosts: [String]) async throws -> OpenWatches? {
-    let (clients, name) = (gate.clients, gauge)
+    let (clients, name) = (healthCheck.clients, gauge)
     let metrics: [[String]]? = try await unlessDown {
       try await hosts.concurrentMap(limit: KubernetesAPI.requestLimit) { host in
         try await clients.withAPI(of: host) { try await $0.watchMetrics(name) }
@@ -91,7 +93,7 @@ struct ClientHealth {
 
   private func renewals() async throws -> [String: String] {
     let found: [String: String]? = try await unlessDown {
-      try await gate.clients.withAnyAPI { api -> [String: String] in
+      try await healthCheck.clients.withAnyAPI { api -> [String: String] in
         var times: [String: String] = [:]
         for name in ClientEvidence.leaders { times[name] = try await api.leaderRenewal(of: name) }
         return times

@@ -22,14 +22,14 @@ actor CrashWatch {
     var reason: String
   }
 
-  private struct Place: Hashable {
+  private struct Location: Hashable {
     var host: String
     var unit: String
   }
 
   private let fleet: Fleet
   private let units: [String: [String]]
-  private var crashes: [Place: (last: Crash, count: Int)] = [:]
+  private var crashes: [Location: (last: Crash, count: Int)] = [:]
 
   /// `units` has the names of the units to watch, by host name.
   init(fleet: Fleet, units: [String: [String]]) {
@@ -57,7 +57,7 @@ actor CrashWatch {
 
   /// Counts a crash, and returns a message if it is a crash loop.
   private func count(_ crash: Crash, on host: String) -> String? {
-    let place = Place(host: host, unit: crash.unit)
+    let place = Location(host: host, unit: crash.unit)
     let before = crashes[place]
     let isSame = before?.last.reason == crash.reason
     let isNew = before?.last.process != crash.process

@@ -44,7 +44,7 @@ package struct FinalComparison: Sendable {
     let ignored: Set<String> = stateReader.tolerated.union(
       changed.compactMap(WorkloadIdentity.init).map(\.name)
     )
-    var last: (lags: [Lag], rest: Replicas)?
+    var last: (lags: [PendingCondition], rest: Replicas)?
     // Waiting longer does not help a pod that no node fits.
     for (limit, needsNodes) in [(timeout, false), (min(timeout, .seconds(20)), true)] {
       let loop = WorkloadWait(timeout: limit, events: stateReader.events)
@@ -52,7 +52,7 @@ package struct FinalComparison: Sendable {
         until: "previously ready workloads are ready"
       ) {
         last = try await before.compare(clients, nodesLeave: !needsNodes, tolerated: ignored)
-        return WorkloadWait.Look(lags: last?.lags ?? [])
+        return WorkloadWait.PollResult(lags: last?.lags ?? [])
       }
       if let stall, stall.lags.isEmpty { throw stall.failure }
     }
@@ -70,12 +70,12 @@ package struct FinalComparison: Sendable {
     let loop = WorkloadWait(timeout: min(timeout, .seconds(60)), events: stateReader.events)
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the cluster matches the spec") {
       let (nodes, servers) = try await members()
-      found = self.strays(try state.formerHosts(in: observedState), nodes, servers)
+      found = self.strays(try state.previousHosts(in: observedState), nodes, servers)
       strays = found.compactMap(\.host)
       found += try await gaps(observedState, nodes, servers)
       let new: [Failure] = found.filter { failure in !known.contains { $0.host == failure.host } }
-      return WorkloadWait.Look(
-        lags: new.map { Lag(name: "", text: "\($0.host ?? ""): \($0.what)") }
+      return WorkloadWait.PollResult(
+        lags: new.map { PendingCondition(name: "", text: "\($0.host ?? ""): \($0.what)") }
       )
     }
     if let stall, stall.lags.isEmpty { throw stall.failure }
@@ -89,7 +89,7 @@ package struct FinalComparison: Sendable {
   package func recordedHosts() async throws -> [Failure] {
     guard let recorded = try state.read().strays else { return [] }
     let (nodes, servers) = try await members()
-    return strays(try state.formerHosts(of: stateReader.cluster), nodes, servers).filter {
+    return strays(try state.previousHosts(of: stateReader.cluster), nodes, servers).filter {
       $0.host.map(recorded.contains) == true
     }
   }
@@ -97,7 +97,7 @@ package struct FinalComparison: Sendable {
   /// Returns the recorded workloads that are still not ready; with `settles`, the record loses the rest.
   package func recordedWorkloads(settles: Bool = false) async throws -> [Failure] {
     let record: StateRecord = try state.read()
-    var (lags, open): ([Lag], [Replicas]) = ([], [])
+    var (lags, open): ([PendingCondition], [Replicas]) = ([], [])
     for counts in record.replicas ?? [] where applies {
       let (found, rest) = try await counts.compare(clients, tolerated: stateReader.tolerated)
       lags += found
@@ -190,12 +190,12 @@ package struct FinalComparison: Sendable {
       }
   }
 
-  private static func failures(_ lags: [Lag]) -> [Failure] {
+  private static func failures(_ lags: [PendingCondition]) -> [Failure] {
     Dictionary(grouping: lags, by: \.name).sorted { $0.key < $1.key }.map { name, own in
       Failure(
         .step,
         "\(name) has fewer ready pods than before a run",
-        why: ShortList.of(own.map(\.text).distinct),
+        why: NameList.of(own.map(\.text).distinct),
         remedy:
           "find the cause with `kubectl describe pod`; a pod may need a node that is cordoned or gone\n  "
           + "to accept this, run `kubewright up \(own.options)`"

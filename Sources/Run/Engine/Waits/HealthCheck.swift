@@ -93,7 +93,7 @@ package struct HealthCheck: Sendable {
         }.reason
       }
     }
-    await events(.gatePassed(stage.rawValue))
+    await events(.healthCheckPassed(stage.rawValue))
   }
 
   /// Whether one of `hosts` waits for a pod network that the user has to install.

@@ -21,40 +21,43 @@ struct HostComparison {
   var daemonSets: [String] { baseline.daemonSets.keys.filter { !tolerated.contains($0) }.sorted() }
 
   /// `lacking` are the DaemonSets that want more pods than they have; the others may have left.
-  mutating func harms(
+  mutating func regressions(
     among pods: [String: DaemonPod],
     lacking: Set<String>,
     bootID: String?,
     at now: Duration
-  ) -> [Lag] {
-    daemonSets.compactMap { name -> Lag? in
+  ) -> [PendingCondition] {
+    daemonSets.compactMap { name -> PendingCondition? in
       let pod: DaemonPod? = pods[name]
       let problem: String? =
         pod?.problem ?? (pod == nil && lacking.contains(name) ? "it has no pod there" : nil)
       if let problem {
         seen[name] = nil
-        return Lag(name: name, text: "the DaemonSet \(name) is not ready again: \(problem)")
+        return PendingCondition(
+          name: name,
+          text: "the DaemonSet \(name) is not ready again: \(problem)"
+        )
       }
       guard pod?.start != baseline.daemonSets[name] else {
         // The API keeps a pod's last status until the kubelet reports it.
         let text: String = "the DaemonSet \(name) has not started since the reboot"
-        return bootID == baseline.bootID ? nil : Lag(name: name, text: text)
+        return bootID == baseline.bootID ? nil : PendingCondition(name: name, text: text)
       }
       if seen[name] == nil || seen[name]?.start != pod?.start { seen[name] = (pod?.start, now) }
       guard now < (seen[name]?.since ?? now) + settling else { return nil }
       let text: String =
         "the DaemonSet \(name) has not been ready for \(settling.components.seconds) s"
-      return Lag(name: name, text: text)
+      return PendingCondition(name: name, text: text)
     }
   }
 
-  func harms(among faults: [HostFault]) -> [Lag] {
+  func regressions(among faults: [HostFault]) -> [PendingCondition] {
     var known: Set<String> = Set(baseline.brokenParts)
-    return faults.compactMap { fault -> Lag? in
+    return faults.compactMap { fault -> PendingCondition? in
       let isNew: Bool = !known.contains(fault.part) && !tolerated.contains(fault.rule)
       // The consequences of a fault do not count as further regressions.
       known.formUnion(fault.parts)
-      return isNew ? Lag(name: fault.rule, text: fault.what) : nil
+      return isNew ? PendingCondition(name: fault.rule, text: fault.what) : nil
     }
   }
 }

@@ -9,7 +9,7 @@ import Values
 
 /// Lets the next host change only if this host has no regression.
 struct HostHealthCheck {
-  let gate: HealthCheck
+  let healthCheck: HealthCheck
   let stateReader: StateReader
 
   private var state: StateDirectory { stateReader.state }
@@ -23,7 +23,7 @@ struct HostHealthCheck {
     guard !new.isEmpty else { return }
     async let found: [String: [HostFault]] = faults(of: new)
     let baselines: [Baseline] = try await new.concurrentMap(limit: KubernetesAPI.requestLimit) {
-      [gate] in try await Self.daemonSets(of: $0, before: change, gate)
+      [healthCheck] in try await Self.daemonSets(of: $0, before: change, healthCheck)
     }
     let faults: [String: [HostFault]] = try await found
     try state.update { record in
@@ -39,15 +39,15 @@ struct HostHealthCheck {
   private static func daemonSets(
     of host: String,
     before change: Baseline.Change,
-    _ gate: HealthCheck
+    _ healthCheck: HealthCheck
   )
     async throws -> Baseline
   {
-    let isNode: Bool = gate.clients.cluster.hosts(with: .worker).contains { $0.name == host }
+    let isNode: Bool = healthCheck.clients.cluster.hosts(with: .worker).contains { $0.name == host }
     guard isNode else { return Baseline(change) }
-    let node: String = gate.nodeName(of: host)
+    let node: String = healthCheck.nodeName(of: host)
     func read() async throws -> Baseline {
-      try await gate.clients.withAnyAPI { api in
+      try await healthCheck.clients.withAnyAPI { api in
         var baseline: Baseline = Baseline(change)
         baseline.daemonSets = try await api.daemonPods(on: node)
           .compactMapValues { $0.works ? $0.start : nil }
@@ -57,10 +57,10 @@ struct HostHealthCheck {
     }
     if let baseline = try await unlessDown(read) { return baseline }
     // The last host's server may have closed the connection.
-    try await Time.sleep(for: min(.seconds(1), gate.timeout))
+    try await Time.sleep(for: min(.seconds(1), healthCheck.timeout))
     do { return try await read() } catch let failure as Failure {
       let why: String = failure.why ?? failure.what
-      await gate.events(
+      await healthCheck.events(
         .note(
           """
           warning: \(host): cannot read its pods, so a regression in them does not stop this run: \
@@ -80,26 +80,26 @@ struct HostHealthCheck {
       HostComparison(
         $0,
         tolerated: stateReader.tolerated,
-        settling: min(.seconds(10), gate.timeout / 2)
+        settling: min(.seconds(10), healthCheck.timeout / 2)
       )
     }
     guard !open.isEmpty else { return }
     let what: String =
-      "\(ShortList.of(open.keys.sorted())) \(open.count == 1 ? "is" : "are") free of regressions"
-    var regressions: [String: [Lag]] = [:]
-    let stall: WorkloadWait.Stall? = try await gate.workloads.stall(until: what) {
+      "\(NameList.of(open.keys.sorted())) \(open.count == 1 ? "is" : "are") free of regressions"
+    var regressions: [String: [PendingCondition]] = [:]
+    let stall: WorkloadWait.Stall? = try await healthCheck.workloads.stall(until: what) {
       regressions = try await compare(&open)
       let passed: [String] = open.keys.filter { regressions[$0] == nil }
       try forget(passed)
       for host in passed { open[host] = nil }
-      return WorkloadWait.Look(lags: Self.lines(regressions))
+      return WorkloadWait.PollResult(lags: Self.lines(regressions))
     }
     if let stall {
       guard !regressions.isEmpty else { throw stall.failure }
       try state.update { record in
         for (host, found) in regressions {
           var baseline: Baseline? = baselines[host]
-          baseline?.harms = found.map { gate.clients.cluster.redacting($0.text) }
+          baseline?.harms = found.map { healthCheck.clients.cluster.redacting($0.text) }
           record.set(baseline: baseline, of: host)
         }
       }
@@ -109,7 +109,7 @@ struct HostHealthCheck {
         after: regressions.keys.min().flatMap { baselines[$0]?.change } ?? .spec
       )
     }
-    await gate.events(.gatePassed(what))
+    await healthCheck.events(.healthCheckPassed(what))
   }
 
   /// Drops the baselines of hosts.
@@ -124,11 +124,15 @@ struct HostHealthCheck {
   func held() throws -> Set<String> { Set((try state.read().baselines ?? [:]).keys) }
 
   /// Returns the regressions of the hosts that have some; the diagnosis is slower, so it comes second.
-  private func compare(_ open: inout [String: HostComparison]) async throws -> [String: [Lag]] {
-    var regressions: [String: [Lag]] = [:]
+  private func compare(_ open: inout [String: HostComparison]) async throws -> [String:
+    [PendingCondition]]
+  {
+    var regressions: [String: [PendingCondition]] = [:]
     for (host, comparison) in open where !comparison.daemonSets.isEmpty {
-      let (node, names): (String, [String]) = (gate.nodeName(of: host), comparison.daemonSets)
-      let (pods, lacking, bootID) = try await gate.clients.withAnyAPI { api in
+      let (node, names): (String, [String]) = (
+        healthCheck.nodeName(of: host), comparison.daemonSets
+      )
+      let (pods, lacking, bootID) = try await healthCheck.clients.withAnyAPI { api in
         let bootID: String? = try await api.bootID(of: node)
         let pods: [String: DaemonPod] = try await api.daemonPods(on: node)
         var lacking: Set<String> = []
@@ -137,7 +141,7 @@ struct HostHealthCheck {
         }
         return (pods, lacking, bootID)
       }
-      regressions[host] = open[host]?.harms(
+      regressions[host] = open[host]?.regressions(
         among: pods,
         lacking: lacking,
         bootID: bootID,
@@ -146,7 +150,7 @@ struct HostHealthCheck {
     }
     let rest: [String] = open.keys.filter { regressions[$0, default: []].isEmpty }
     for (host, faults) in try await faults(of: rest) {
-      regressions[host] = open[host]?.harms(among: faults)
+      regressions[host] = open[host]?.regressions(among: faults)
     }
     return regressions.filter { !$0.value.isEmpty }
   }
@@ -154,23 +158,30 @@ struct HostHealthCheck {
   private func faults(of hosts: [String]) async throws -> [String: [HostFault]] {
     guard !hosts.isEmpty else { return [:] }
     guard let simulated = stateReader.inputs.faults else {
-      return try await EvidenceReader(stateReader, limit: max(.seconds(5), gate.timeout / 36))
-        .faults(of: hosts, gate.clients)
+      return try await EvidenceReader(
+        stateReader,
+        limit: max(.seconds(5), healthCheck.timeout / 36)
+      )
+      .faults(of: hosts, healthCheck.clients)
     }
     var found: [String: [HostFault]] = [:]
     for host in hosts { found[host] = await simulated(host) }
     return found
   }
 
-  private static func lines(_ regressions: [String: [Lag]]) -> [Lag] {
+  private static func lines(_ regressions: [String: [PendingCondition]]) -> [PendingCondition] {
     regressions.sorted { $0.key < $1.key }.flatMap { host, found in
-      found.map { Lag(name: $0.name, text: TerminalText.escape("\(host): \($0.text)")) }
+      found.map {
+        PendingCondition(name: $0.name, text: TerminalText.escape("\(host): \($0.text)"))
+      }
     }
   }
 
-  private func stop(at regressions: [String: [Lag]], after change: Baseline.Change) -> Failure {
-    let hosts: String = ShortList.of(regressions.keys.sorted())
-    let lags: [Lag] = Self.lines(regressions)
+  private func stop(at regressions: [String: [PendingCondition]], after change: Baseline.Change)
+    -> Failure
+  {
+    let hosts: String = NameList.of(regressions.keys.sorted())
+    let lags: [PendingCondition] = Self.lines(regressions)
     let back: String =
       switch change {
       case .reboot: "undo the update on the host, or boot its previous kernel"
@@ -184,11 +195,13 @@ struct HostHealthCheck {
       \(hosts) \(regressions.count == 1 ? "is" : "are") less healthy than before, so the rollout \
       has stopped
       """,
-      why: gate.clients.cluster.redacting(lags.prefix(10).map(\.text).joined(separator: "\n"))
+      why: healthCheck.clients.cluster.redacting(
+        lags.prefix(10).map(\.text).joined(separator: "\n")
+      )
     )
     failure.recommend(
       """
-      repair it, then \(.runAgain) (\(MinimumTimeout.option(beyond: gate.timeout)) waits longer)
+      repair it, then \(.runAgain) (\(MinimumTimeout.option(beyond: healthCheck.timeout)) waits longer)
         to roll back, \(back)
         to accept this on all hosts, add \(lags.options)
       """

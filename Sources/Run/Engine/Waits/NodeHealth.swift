@@ -12,7 +12,7 @@ import Values
 struct NodeHealth {
   let health: StageHealth
 
-  private var gate: HealthCheck { health.gate }
+  private var healthCheck: HealthCheck { health.healthCheck }
 
   private static func subject(_ hosts: [String]) -> String {
     "\(hosts.joined(separator: ", ")) \(hosts.count == 1 ? "is" : "are")"
@@ -20,17 +20,17 @@ struct NodeHealth {
 
   /// Waits until the nodes that an unfinished run changed are Ready.
   func awaitRecovery(of hosts: [String]) async throws {
-    let awaitsNetwork = gate.awaitsNetwork || health.observedState.bringsNetwork
+    let awaitsNetwork = healthCheck.awaitsNetwork || health.observedState.bringsNetwork
     func problems(_ nodes: [String: NodeStatus]) -> [(host: String, text: String)] {
       nodes.filter { !$1.ready && !(awaitsNetwork && $1.lacksNetwork) }.sorted { $0.key < $1.key }
         .map { ($0, "\($0): \($1.reason)") }
     }
     // Without the API, or permission for it, a later wait finds nodes that do not work.
-    let broken = problems((try? await gate.nodes(of: hosts)) ?? [:]).map(\.host)
+    let broken = problems((try? await healthCheck.nodes(of: hosts)) ?? [:]).map(\.host)
     guard !broken.isEmpty else { return }
     let what = "\(Self.subject(broken)) Ready, which the last run has changed"
     try await health.watching(.workers, broken) { watch in
-      try await gate.until(what, nodesOf: broken, watch) { problems($0).map(\.text).reason }
+      try await healthCheck.until(what, nodesOf: broken, watch) { problems($0).map(\.text).reason }
     }
   }
 
@@ -55,19 +55,19 @@ struct NodeHealth {
       }.reason
     }
     try await health.watching(.workers, hosts) { watch in
-      try await gate.until(what, nodesOf: hosts, watch, problem)
+      try await healthCheck.until(what, nodesOf: hosts, watch, problem)
       guard !doubtful.isEmpty else { return }
-      try await gate.until(what, host: nil, watch) { try await leaseProblem(doubtful) }
+      try await healthCheck.until(what, host: nil, watch) { try await leaseProblem(doubtful) }
       // A kubelet has reported its node this long after its first lease.
-      try await Time.sleep(for: min(.seconds(1), gate.timeout))
-      try await gate.until(what, nodesOf: hosts, watch, problem)
+      try await Time.sleep(for: min(.seconds(1), healthCheck.timeout))
+      try await healthCheck.until(what, nodesOf: hosts, watch, problem)
     }
-    await gate.events(.gatePassed(what))
+    await healthCheck.events(.healthCheckPassed(what))
   }
 
   /// Waits until the nodes of hosts that have booted are Ready; sshd starts before the kubelet.
   func awaitReturn(of hosts: [String]) async throws {
-    try await gate.until("the kubelet runs", host: nil) {
+    try await healthCheck.until("the kubelet runs", host: nil) {
       let starts = try await health.fleet.each(of: hosts) {
         try await $0.access.start(of: Kubelet.name)
       }
@@ -92,10 +92,10 @@ struct NodeHealth {
   /// of the new kubelet. Leases have microseconds.
   private func leaseProblem(_ starts: [String: ServiceStart]) async throws -> String? {
     do {
-      return try await gate.clients.withAnyAPI { api in
+      return try await healthCheck.clients.withAnyAPI { api in
         var waiting: [String] = []
         for (host, start) in starts.sorted(by: { $0.key < $1.key }) {
-          let renewal = try await api.leaseRenewal(of: gate.nodeName(of: host))
+          let renewal = try await api.leaseRenewal(of: healthCheck.nodeName(of: host))
           if let renewal, renewal < start.latest { waiting.append(Self.silent(host)) }
         }
         return waiting.reason
@@ -126,13 +126,13 @@ struct NodeHealth {
         }
       }
       waiting = problems.values.flatMap(\.self).sorted()
-      return problems.map { "\(ShortList.of($0.value)): \($0.key)" }.sorted().reason
+      return problems.map { "\(NameList.of($0.value)): \($0.key)" }.sorted().reason
     }
     try await health.watching(.workers, hosts) {
-      try await gate.until("kube-proxy has written its rules", host: nil, $0, problem)
+      try await healthCheck.until("kube-proxy has written its rules", host: nil, $0, problem)
     }
     guard !unknown.isEmpty else { return }
     let lack = "cannot check kube-proxy without systemd and curl, bash or wget"
-    await gate.events(.note("\(ShortList.of(unknown)): \(lack)"))
+    await healthCheck.events(.note("\(NameList.of(unknown)): \(lack)"))
   }
 }

@@ -7,7 +7,7 @@ import Values
 /// Keeps counts of ready pods in the state directory until the pods are back, so that a repeated run
 /// waits for them too.
 struct ReplicaHealthCheck {
-  enum Moment {
+  enum Phase {
     /// Hosts are about to lose their pods. Their earlier counts are checked later, because this may
     /// be the repair.
     case before
@@ -19,11 +19,11 @@ struct ReplicaHealthCheck {
     \(.runAgain); a pod may need a node that you have cordoned
     """
 
-  let gate: HealthCheck
+  let healthCheck: HealthCheck
   let stateReader: StateReader
 
   /// Returns the counts to wait for; pods may need the `held` hosts, which are still cordoned.
-  static func due(_ all: [Replicas], _ moment: Moment, _ hosts: [String], held: Set<String>)
+  static func due(_ all: [Replicas], _ moment: Phase, _ hosts: [String], held: Set<String>)
     -> [Replicas]
   {
     all.filter { counts in
@@ -42,32 +42,34 @@ struct ReplicaHealthCheck {
   }
 
   /// Only a repair, or an operator of EKS, who may lack access, continues without a count.
-  static func count(on hosts: [String], isRepair: Bool, _ gate: HealthCheck) async throws
+  static func count(on hosts: [String], isRepair: Bool, _ healthCheck: HealthCheck) async throws
     -> Replicas?
   {
-    guard isRepair || gate.clients.eks != nil else { return try await Replicas(on: hosts, gate) }
-    return try await unlessDown { try await Replicas(on: hosts, gate) }
+    guard isRepair || healthCheck.clients.eks != nil else {
+      return try await Replicas(on: hosts, healthCheck)
+    }
+    return try await unlessDown { try await Replicas(on: hosts, healthCheck) }
   }
 
   func note(_ hosts: [String], isRepair: Bool) async throws {
-    guard let new = try await Self.count(on: hosts, isRepair: isRepair, gate) else { return }
+    guard let new = try await Self.count(on: hosts, isRepair: isRepair, healthCheck) else { return }
     try await store(stored() + [new].filter { $0.matters(at: .now()) })
   }
 
   /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
-  func pass(_ moment: Moment, _ hosts: [String]) async throws {
+  func pass(_ moment: Phase, _ hosts: [String]) async throws {
     let held: Set<String> = try await held(besides: hosts)
-    let workers: Set<String> = Set(gate.clients.cluster.hosts(with: .worker).map(\.name))
+    let workers: Set<String> = Set(healthCheck.clients.cluster.hosts(with: .worker).map(\.name))
     for counts in Self.due(try stored(), moment, hosts, held: held) {
       let nodesLeave: Bool = !workers.isSuperset(of: counts.hosts)
       // Pods that need a node which the user has cordoned hold up only the next drain.
       let isPostponed: Bool =
         moment == .after && !nodesLeave ? try await !closed(Set(counts.hosts)).isEmpty : false
-      try await gate.workloads.until("the pods are ready again", remedy: Self.remedy) {
+      try await healthCheck.workloads.until("the pods are ready again", remedy: Self.remedy) {
         try await counts.compare(
-          gate.clients,
+          healthCheck.clients,
           nodesLeave: nodesLeave || isPostponed,
-          tolerated: gate.tolerated
+          tolerated: healthCheck.tolerated
         ).lags
       }
       if !isPostponed { try await store(stored().filter { $0 != counts }) }
@@ -81,14 +83,17 @@ struct ReplicaHealthCheck {
   }
 
   private func held(besides hosts: [String]) async throws -> Set<String> {
-    let changing: Set<String> = try HostHealthCheck(gate: gate, stateReader: stateReader).held()
+    let changing: Set<String> = try HostHealthCheck(
+      healthCheck: healthCheck,
+      stateReader: stateReader
+    ).held()
       .intersection(stored().flatMap(\.hosts)).subtracting(hosts)
     return try await closed(changing)
   }
 
   private func closed(_ hosts: Set<String>) async throws -> Set<String> {
     guard !hosts.isEmpty else { return [] }
-    let nodes = try await unlessDown { try await gate.nodes(of: hosts.sorted()) }
+    let nodes = try await unlessDown { try await healthCheck.nodes(of: hosts.sorted()) }
     return Self.closed(hosts, nodes: nodes)
   }
 

@@ -27,11 +27,11 @@ package struct Replicas: Sendable, Equatable, Codable {
     ready = Self.countReady(all.filter { $0.works(at: now) }).filter { affected[$0.key] != nil }
   }
 
-  init(on hosts: [String], _ gate: HealthCheck) async throws {
-    let ending: [NodePod] = try await gate.clients.pods(on: hosts.map(gate.nodeName))
+  init(on hosts: [String], _ healthCheck: HealthCheck) async throws {
+    let ending: [NodePod] = try await healthCheck.clients.pods(on: hosts.map(healthCheck.nodeName))
     self.init(
       of: ending,
-      among: try await gate.clients.replicas(in: Self.namespaces(of: ending)),
+      among: try await healthCheck.clients.replicas(in: Self.namespaces(of: ending)),
       on: hosts
     )
   }
@@ -70,13 +70,16 @@ package struct Replicas: Sendable, Equatable, Codable {
 
   /// Returns the workloads that have fewer ready pods than before, and the counts of only those.
   func compare(_ clients: ClusterClients, nodesLeave: Bool = false, tolerated: Set<String>)
-    async throws -> (lags: [Lag], rest: Self)
+    async throws -> (lags: [PendingCondition], rest: Self)
   {
     let all: [NodePod] = try await clients.replicas(in: namespaces)
     let pods: [NodePod] = missing(among: all, nodesLeave: nodesLeave)
-    var found: [(owner: String?, namespace: String, lag: Lag)] = pods.map { pod in
+    var found: [(owner: String?, namespace: String, lag: PendingCondition)] = pods.map { pod in
       let state: String = pod.isUnschedulable ? "has no node" : "is not ready"
-      return (pod.replicaOf, pod.namespace, Lag(name: pod.workload, text: "\(pod.title) \(state)"))
+      return (
+        pod.replicaOf, pod.namespace,
+        PendingCondition(name: pod.workload, text: "\(pod.title) \(state)")
+      )
     }
     let (now, known): ([String: Int], Set<String?>) = (
       Self.countReady(all), Set(pods.map(\.replicaOf))
@@ -86,7 +89,12 @@ package struct Replicas: Sendable, Equatable, Codable {
     {
       found += short(try await owners(clients), among: all, nodesLeave: nodesLeave)
         .filter { !known.contains($0.uid) }
-        .map { ($0.uid, $0.namespace, Lag(name: $0.name, text: "\($0.name) (it gets no new pod)")) }
+        .map {
+          (
+            $0.uid, $0.namespace,
+            PendingCondition(name: $0.name, text: "\($0.name) (it gets no new pod)")
+          )
+        }
     }
     found.removeAll { tolerated.contains($0.lag.name) }
     var rest: Self = self

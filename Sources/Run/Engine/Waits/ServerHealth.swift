@@ -11,22 +11,24 @@ import Values
 struct ServerHealth {
   let health: StageHealth
 
-  private var gate: HealthCheck { health.gate }
+  private var healthCheck: HealthCheck { health.healthCheck }
 
   /// Waits until the servers show the certificates of the state directory in a TLS handshake, and
   /// restarts those that do not, one at a time.
   func confirmCertificates(of hosts: [String]) async throws {
     // Some releases read their files again once a minute.
-    let limit = min(gate.timeout, .seconds(75))
+    let limit = min(healthCheck.timeout, .seconds(75))
     let poll = Poll(
       until: "the API servers serve their new certificates",
       timeout: limit,
-      gate.events
+      healthCheck.events
     )
     for host in hosts {
       while try await !serves(host) {
         if try await poll.again("\(host) still serves the previous certificate") { continue }
-        await gate.events(.note("the API server on \(host) restarts for its new certificate"))
+        await healthCheck.events(
+          .note("the API server on \(host) restarts for its new certificate")
+        )
         _ = try await health.fleet.all(of: [host]) {
           try await $0.output(
             of: "systemctl restart \(APIServer.name).service",
@@ -42,7 +44,7 @@ struct ServerHealth {
   private func serves(_ host: String) async throws -> Bool {
     do {
       let port = health.observedState.cluster.controlPlane.port
-      return try await gate.clients.serves(.apiServer(host: host), on: host, port: port)
+      return try await healthCheck.clients.serves(.apiServer(host: host), on: host, port: port)
     } catch let failure as Failure where failure.kind == .unreachable {
       // The server has just been ready, so this ends soon.
       return false

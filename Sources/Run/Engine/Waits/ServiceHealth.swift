@@ -22,7 +22,8 @@ struct ServiceHealth {
     var ports: [Int]?
     do {
       for node in hosts.compactMap({ health.fleet[$0] }) {
-        try await health.gate.until("services work without kube-proxy", host: node.spec.name) {
+        try await health.healthCheck.until("services work without kube-proxy", host: node.spec.name)
+        {
           if ports == nil { ports = try await nodePorts() }
           return try await problem(on: node, ports: ports ?? [], beside: peer)
         }
@@ -42,7 +43,7 @@ struct ServiceHealth {
 
   /// Returns TCP ports that all nodes serve.
   private func nodePorts() async throws -> [Int] {
-    let services = try await health.gate.clients.withAnyAPI {
+    let services = try await health.healthCheck.clients.withAnyAPI {
       try await $0.list("/api/v1/services")
     }
     let shared = services.filter { $0["spec"]?["externalTrafficPolicy"]?.string != "Local" }
@@ -71,7 +72,7 @@ struct ServiceHealth {
     }
     if own == [.unknown] || own == [.unrouted] {
       let lack = "cannot check cluster IPs without a route to \(address), and bash or curl"
-      await health.gate.events(.note("warning: \(node.spec.name): \(lack)"))
+      await health.healthCheck.events(.note("warning: \(node.spec.name): \(lack)"))
     }
     return nil
   }

@@ -11,27 +11,27 @@ import Values
 struct StageHealth: Sendable {
   let observedState: ObservedState
   let fleet: Fleet
-  let gate: HealthCheck
+  let healthCheck: HealthCheck
 
   /// - Throws: `Failure` or `Failures` with the hosts' own reports.
   func pass(_ stage: Stage, hosts: [String]) async throws {
-    guard let eks = gate.clients.eks else {
+    guard let eks = healthCheck.clients.eks else {
       return try await watching(stage, hosts) {
-        try await gate.pass(stage, hosts: hosts, watch: $0)
+        try await healthCheck.pass(stage, hosts: hosts, watch: $0)
       }
     }
     // An operator of EKS may lack permission to see nodes, but the hosts see their own.
     let poll = Poll(
       until: "the hosts report that they are Ready",
-      timeout: gate.timeout,
-      gate.events
+      timeout: healthCheck.timeout,
+      healthCheck.events
     )
     do {
-      try await gate.pass(stage, hosts: hosts, watch: watch(stage, hosts).check)
+      try await healthCheck.pass(stage, hosts: hosts, watch: watch(stage, hosts).check)
     } catch let failure as Failure where failure.kind == .deadline || failure.kind.isAccessDenied {
       let isDenied = failure.kind.isAccessDenied
       if isDenied, await eks.isFirstReport() {
-        await gate.events(
+        await healthCheck.events(
           .note("\(failure)\n  until then, Kubewright asks the hosts whether they are Ready")
         )
       }
@@ -41,7 +41,7 @@ struct StageHealth: Sendable {
           throw Failures(found)
         }
       }
-      await gate.events(
+      await healthCheck.events(
         .note("the hosts report that they are Ready, but you cannot see it: \(failure.why ?? "")")
       )
     }
@@ -61,19 +61,27 @@ struct StageHealth: Sendable {
   }
 
   private func joinCheck(on member: Fleet.Member) async throws -> JoinCheck? {
-    try await JoinCheck(on: member, gate.clients, nodeName: gate.nodeName(of: member.spec.name))
+    try await JoinCheck(
+      on: member,
+      healthCheck.clients,
+      nodeName: healthCheck.nodeName(of: member.spec.name)
+    )
   }
 
   /// Checks that EKS accepts the new AWS credentials of kubelets that do not use them yet.
   /// - Throws: `Failures` with the hosts' own reports.
   func confirmCredentials(of hosts: [String]) async throws {
-    let poll = Poll(until: "EKS accepts the new AWS credentials", timeout: gate.grace, gate.events)
+    let poll = Poll(
+      until: "EKS accepts the new AWS credentials",
+      timeout: healthCheck.grace,
+      healthCheck.events
+    )
     while true {
       let answers = try await fleet.all(of: hosts) { try await joinCheck(on: $0)?.rejections ?? [] }
       let faults = hosts.flatMap { answers[$0] ?? [] }
       guard let first = faults.first else { return }
       if try await poll.again(first.what, after: .seconds(3)) { continue }
-      await gate.events(
+      await healthCheck.events(
         .note(
           "warning: \(hosts.joined(separator: ", ")) can work for 15 minutes at most without valid "
             + "AWS credentials; to keep the previous ones, restore the certificates and the settings in "

@@ -9,7 +9,7 @@ import Spec
 import Values
 
 /// The nodes and pods that were ready before hosts changed, by node name.
-struct NotedHealth {
+struct HealthBaselines {
   var nodes: Set<String> = []
   var pods: [String: [NodePod]] = [:]
   /// The hosts whose replicas this run has counted; no renewal or restore waits for others.
@@ -40,12 +40,12 @@ struct NotedHealth {
   }
 
   /// Without the API, or permission for it, a later stage finds what does not work.
-  mutating func add(_ hosts: [String], _ gate: HealthCheck) async throws {
-    let found = try await unlessDown { try await gate.nodes(of: hosts) } ?? [:]
+  mutating func add(_ hosts: [String], _ healthCheck: HealthCheck) async throws {
+    let found = try await unlessDown { try await healthCheck.nodes(of: hosts) } ?? [:]
     nodes.formUnion(found.values.filter(\.ready).map(\.name))
-    let names = hosts.map(gate.nodeName)
+    let names = hosts.map(healthCheck.nodeName)
     let ready = try await unlessDown {
-      try await gate.clients.pods(on: names).filter { $0.works(at: .now()) }
+      try await healthCheck.clients.pods(on: names).filter { $0.works(at: .now()) }
     }
     pods = Dictionary(grouping: ready ?? [], by: \.node)
     (restarted, firstWait) = ([], nil)
@@ -55,7 +55,7 @@ struct NotedHealth {
 /// Waits for pods.
 struct WorkloadHealth {
   let observedState: ObservedState
-  let gate: HealthCheck
+  let healthCheck: HealthCheck
 
   /// Waits until pods are ready again after their kubelets have restarted, unless they have left or
   /// keep crashing.
@@ -78,23 +78,26 @@ struct WorkloadHealth {
   {
     guard !ready.isEmpty else { return }
     // A new kubelet reports the pods between 3 and 20 s after the node.
-    let end = start + min(.seconds(20), gate.timeout / 2)
-    try await Time.sleep(for: max(.zero, start + min(.seconds(3), gate.timeout) - Time.now))
+    let end = start + min(.seconds(20), healthCheck.timeout / 2)
+    try await Time.sleep(for: max(.zero, start + min(.seconds(3), healthCheck.timeout) - Time.now))
     let known = Dictionary(ready.map { ($0.uid, $0) }) { first, _ in first }
     var nodes = Set(ready.map(\.node))
     let remedy: Remedy = """
       find the cause with `kubectl describe pod` before you \(.runAgain): it continues with the \
       next nodes
       """
-    try await gate.workloads.until("the pods are ready again", remedy: remedy) {
-      let waiting = try await gate.clients.pods(on: nodes.sorted()).filter { pod in
-        guard let former = known[pod.uid], !(pod.isLeaving || pod.isFinished || pod.isCrashing)
+    try await healthCheck.workloads.until("the pods are ready again", remedy: remedy) {
+      let waiting = try await healthCheck.clients.pods(on: nodes.sorted()).filter { pod in
+        guard let previous = known[pod.uid], !(pod.isLeaving || pod.isFinished || pod.isCrashing)
         else { return false }
-        return isForReadiness && !pod.isReady || pod.awaitsProbe(since: former) && Time.now < end
+        return isForReadiness && !pod.isReady || pod.awaitsProbe(since: previous) && Time.now < end
       }
       nodes = Set(waiting.map(\.node))
       return waiting.map {
-        Lag(name: $0.workload, text: "not ready: \($0.title) on \(TerminalText.escape($0.node))")
+        PendingCondition(
+          name: $0.workload,
+          text: "not ready: \($0.title) on \(TerminalText.escape($0.node))"
+        )
       }
     }
   }
@@ -104,12 +107,14 @@ struct WorkloadHealth {
   /// - Returns: false if the awaited workloads may not run, because a worker is left out.
   /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
   func awaitRollouts(of objects: ObjectReader, changed: Set<String>) async throws -> Bool {
-    guard try await !gate.lacksNetwork(observedState.workers) else {
+    guard try await !healthCheck.lacksNetwork(observedState.workers) else {
       let how =
         observedState.cluster.isHybrid
         ? " for hybrid nodes in the cluster, such as Cilium"
         : ", by hand or in spec.charts (network.cni.type is none)"
-      await gate.events(.note("the nodes become Ready after you install a pod network\(how)"))
+      await healthCheck.events(
+        .note("the nodes become Ready after you install a pod network\(how)")
+      )
       // No workload can run without a pod network, so no predecessor of a workload is running
       // either.
       return true
@@ -119,11 +124,13 @@ struct WorkloadHealth {
     let (awaited, others) = try await objects.workloads(changed: changed)
     let main: RolloutWatch = watch(awaited, objects)
     let hasRolledOut: Bool = try await main.wait(until: "add-ons and manifests run")
-    if hasRolledOut, !main.isEmpty { await gate.events(.gatePassed(Stage.addons.rawValue)) }
+    if hasRolledOut, !main.isEmpty {
+      await healthCheck.events(.healthCheckPassed(Stage.addons.rawValue))
+    }
     var rest: RolloutWatch = watch(others, objects)
     if let lags = try? await rest.look().lags, !lags.isEmpty {
       let list: String = lags.prefix(10).map(\.text).joined(separator: "; ")
-      await gate.events(
+      await healthCheck.events(
         .note("warning: this run has not changed these workloads, which are not ready: \(list)")
       )
     }
@@ -132,7 +139,7 @@ struct WorkloadHealth {
 
   /// Whether the pod network that the spec brings has rolled out, and serves the nodes.
   func hasNetwork(_ objects: ObjectReader) async throws -> Bool {
-    let nodes: [String: NodeStatus] = try await gate.nodes(of: observedState.workers)
+    let nodes: [String: NodeStatus] = try await healthCheck.nodes(of: observedState.workers)
     guard observedState.bringsNetwork else { return true }
     var network: RolloutWatch = watch(objects.network, objects)
     return try await network.look().lags.isEmpty && !nodes.values.contains(where: \.lacksNetwork)
@@ -140,10 +147,10 @@ struct WorkloadHealth {
 
   private func watch(_ objects: [APIObject], _ reader: ObjectReader) -> RolloutWatch {
     var watch = RolloutWatch(
-      .anyServer(gate.clients),
+      .anyServer(healthCheck.clients),
       objects,
       without: reader.spec.skippedNodes,
-      gate.workloads
+      healthCheck.workloads
     )
     watch.leavingNodes = Set(observedState.departures.map(\.host.name))
     return watch

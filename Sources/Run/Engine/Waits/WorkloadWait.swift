@@ -4,13 +4,13 @@ import Transport
 import Values
 
 /// Something that a run waits for.
-struct Lag: Sendable, Equatable {
+struct PendingCondition: Sendable, Equatable {
   /// The value for `--tolerate`: `NAMESPACE/NAME` of a workload, or the name of a finding.
   let name: String
   let text: String
 }
 
-extension [Lag] {
+extension [PendingCondition] {
   /// The options that let a run continue without waiting for these items.
   var options: String {
     TerminalText.escape(
@@ -22,8 +22,8 @@ extension [Lag] {
 /// The one loop that waits for workloads; its rule says which of them lag.
 struct WorkloadWait: Sendable {
   /// The result of one evaluation of a rule.
-  struct Look {
-    var lags: [Lag]
+  struct PollResult {
+    var lags: [PendingCondition]
     /// A progress count; the time limit restarts whenever it reaches a new high.
     var progress: Int = 0
     /// A problem that waiting does not solve.
@@ -34,7 +34,7 @@ struct WorkloadWait: Sendable {
   struct Stall {
     var failure: Failure
     /// Empty if the rule could not read the cluster.
-    let lags: [Lag]
+    let lags: [PendingCondition]
   }
 
   var timeout: Duration
@@ -45,12 +45,12 @@ struct WorkloadWait: Sendable {
   var leastPause: Duration = .zero
 
   /// Repeats `rule` until only tolerated workloads lag, and then returns nil.
-  func stall(until what: String, _ rule: () async throws -> Look) async throws -> Stall? {
+  func stall(until what: String, _ rule: () async throws -> PollResult) async throws -> Stall? {
     var poll: Poll = Poll(until: what, timeout: timeout, events)
     var lastAnswer: Duration = Time.now
     while true {
       let start: Duration = poll.elapsed
-      var look: Look = Look(lags: [])
+      var look: PollResult = PollResult(lags: [])
       var reasons: [String]
       do {
         look = try await rule()
@@ -85,8 +85,12 @@ struct WorkloadWait: Sendable {
 
   /// Like `stall`, for waits that a run cannot continue without.
   /// - Throws: `Failure` (`deadline`) with `remedy`, and the options that accept the lags.
-  func until(_ what: String, remedy: Remedy, _ rule: () async throws -> [Lag]) async throws {
-    guard var stall = try await stall(until: what, { Look(lags: try await rule()) }) else { return }
+  func until(_ what: String, remedy: Remedy, _ rule: () async throws -> [PendingCondition])
+    async throws
+  {
+    guard var stall = try await stall(until: what, { PollResult(lags: try await rule()) }) else {
+      return
+    }
     stall.failure.recommend(remedy)
     throw stall.offeringOptions
   }
@@ -95,7 +99,7 @@ struct WorkloadWait: Sendable {
 extension WorkloadWait.Stall {
   /// Its failure, whose remedy ends with the options that accept the lags.
   var offeringOptions: Failure {
-    let named: [Lag] = lags.filter { !$0.name.isEmpty }
+    let named: [PendingCondition] = lags.filter { !$0.name.isEmpty }
     return named.isEmpty
       ? failure : failure.adding(remedy: "to continue anyway, add \(named.options)")
   }

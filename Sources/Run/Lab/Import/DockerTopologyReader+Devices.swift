@@ -53,14 +53,16 @@ extension DockerTopologyReader {
   /// would start it without a message.
   mutating func readConfigurations(_ entry: Entry?, prefix: String) {
     let given = entry.flatMap { document.text(of: $0) }
-    let folder = Self.path(given ?? "config", beside: document.file)
-    guard files.isDirectory(folder) else {
-      if let entry, given != nil { document.error(at: entry, "there is no directory \(folder)") }
+    let directory = Self.path(given ?? "config", beside: document.file)
+    guard files.isDirectory(directory) else {
+      if let entry, given != nil { document.error(at: entry, "there is no directory \(directory)") }
       return
     }
     for index in devices.indices {
       let device = devices[index]
-      let candidates = ["\(prefix)_\(device.spelling)", device.spelling].map { "\(folder)/\($0)" }
+      let candidates = ["\(prefix)_\(device.spelling)", device.spelling].map {
+        "\(directory)/\($0)"
+      }
       var found: (file: String, text: String)?
       do {
         for file in candidates where found == nil {

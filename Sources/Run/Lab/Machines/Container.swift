@@ -16,8 +16,8 @@ struct Container: MachineKind {
   }
 
   /// On an idle machine, a boot takes two seconds.
-  var pace: MachinePace {
-    MachinePace(boot: .seconds(120), greeting: 2, pause: .milliseconds(100))
+  var pace: MachineTimeouts {
+    MachineTimeouts(boot: .seconds(120), greeting: 2, pause: .milliseconds(100))
   }
 
   var memoryLimit: Int? { machine.memory }

@@ -15,7 +15,7 @@ struct MachineDisk: Sendable {
   let machine: Machine
   let ports: [Fabric.Port]
   let directory: MachineDirectory
-  let folder: LabDirectory
+  let labDirectory: LabDirectory
 
   /// Creates the disk on top of the root file system at `lower`, unless it exists.
   ///
@@ -61,7 +61,7 @@ struct MachineDisk: Sendable {
       topology: topology,
       machine: machine,
       ports: ports,
-      loginKey: TextFile.read(folder.publicKey) ?? "",
+      loginKey: TextFile.read(labDirectory.publicKey) ?? "",
       lower: { TextFile.read("\(lower)/\($0)") }
     )
     for file in seed.files { try file.write(below: directory.seed) }

@@ -11,7 +11,7 @@ protocol MachineKind: Sendable {
   /// The root file system that the machine's disk is made from.
   var rootFileSystem: RootFileSystem { get }
 
-  var pace: MachinePace { get }
+  var pace: MachineTimeouts { get }
 
   /// The limit for the machine's processes on this machine, in bytes; nil for none.
   var memoryLimit: Int? { get }
@@ -41,7 +41,7 @@ struct MachineBoot: Sendable, Equatable {
 }
 
 /// How slow a machine may be.
-struct MachinePace: Sendable, Equatable {
+struct MachineTimeouts: Sendable, Equatable {
   /// How long it may take to boot or reboot, until its sshd answers.
   var boot: Duration
   /// How many seconds its sshd may take to send its banner, before it counts as not answering.

@@ -48,7 +48,7 @@ extension MachineScripts {
     if binds.contains(where: { $0.target == OperatorMounts.libraries }) {
       lines += [
         "  for library in root\(OperatorMounts.libraries)/*.so; do",
-        "    ln -sf \"lib/${library##*/}\" root\(OperatorMounts.folder)/",
+        "    ln -sf \"lib/${library##*/}\" root\(OperatorMounts.directory)/",
         "  done",
       ]
     }

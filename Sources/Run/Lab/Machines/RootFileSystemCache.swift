@@ -11,13 +11,13 @@ import Foundation
 
 /// The root file systems on this machine, in `CACHE/rootfs`, one for each recipe.
 struct RootFileSystemCache: Sendable {
-  let folder: String
+  let directory: String
 
   init(cache: String) {
-    folder = cache + "/rootfs"
+    directory = cache + "/rootfs"
   }
 
-  func path(of recipe: RootFileSystem) -> String { "\(folder)/\(recipe.key)" }
+  func path(of recipe: RootFileSystem) -> String { "\(directory)/\(recipe.key)" }
 
   func contains(_ recipe: RootFileSystem) -> Bool { TextFile.exists(path(of: recipe)) }
 
@@ -41,7 +41,7 @@ struct RootFileSystemCache: Sendable {
     fill: (_ target: String) async throws -> Void
   ) async throws {
     if TextFile.exists(path) { return }
-    try TextFile.makeDirectory(folder)
+    try TextFile.makeDirectory(directory)
     try await FileLock.hold(path + ".lock") {
       await progress(.detail("waiting for another process that is \(what)"))
     } body: {
@@ -138,9 +138,9 @@ struct RootFileSystemCache: Sendable {
   /// Returns the distribution's archive in this machine's apt configuration.
   private static func archive(for userland: Userland) -> AptSources.Entry? {
     var sources = AptSources()
-    let folder = "/etc/apt/sources.list.d"
-    let parts = ((try? FileManager.default.contentsOfDirectory(atPath: folder)) ?? []).sorted()
-    for file in ["/etc/apt/sources.list"] + parts.map({ "\(folder)/\($0)" }) {
+    let directory = "/etc/apt/sources.list.d"
+    let parts = ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()
+    for file in ["/etc/apt/sources.list"] + parts.map({ "\(directory)/\($0)" }) {
       guard let text = TextFile.read(file) else { continue }
       if file.hasSuffix(".list") { sources.add(list: text) }
       if file.hasSuffix(".sources") { sources.add(deb822: text) }

@@ -7,10 +7,10 @@ import Values
 /// topology's directory with the cluster's spec, keys and state, and the cache.
 struct OperatorMounts: Sendable, Equatable {
   /// The directory of the binary on the machine.
-  static let folder = "/opt/kubewright"
+  static let directory = "/opt/kubewright"
 
   /// The directory of Swift's libraries on the machine; the binary looks for them beside itself.
-  static let libraries = folder + "/lib"
+  static let libraries = directory + "/lib"
 
   /// The topology's directory, absolute; the machine has it under the same path, because specs contain
   /// absolute paths.
@@ -19,18 +19,18 @@ struct OperatorMounts: Sendable, Equatable {
 
   /// - Throws: `Failure` (`state`) if the running binary cannot be found.
   func binds() async throws -> [BindMount] {
-    guard let program = realpath("/proc/self/exe", nil) else {
+    guard let binary = realpath("/proc/self/exe", nil) else {
       throw Failure(
         .state,
         "cannot find the running kubewright binary",
         why: "there is no /proc/self/exe"
       )
     }
-    defer { free(program) }
+    defer { free(binary) }
     var binds = [
       BindMount(
-        source: String(cString: program),
-        target: Self.folder + "/kubewright",
+        source: String(cString: binary),
+        target: Self.directory + "/kubewright",
         isReadOnly: true,
         link: "/usr/local/bin/kubewright"
       ),
@@ -42,14 +42,14 @@ struct OperatorMounts: Sendable, Equatable {
           source: workspace,
           target: workspace,
           isReadOnly: false,
-          link: Self.folder + "/lab"
+          link: Self.directory + "/lab"
         )
       )
     }
     let maps = try await LocalCommand("cat", "/proc/\(getpid())/maps").run(
       "list the libraries of this process"
     )
-    if let library = Self.libraryFolder(maps: maps) {
+    if let library = Self.libraryDirectory(maps: maps) {
       binds.append(BindMount(source: library, target: Self.libraries, isReadOnly: true))
     }
     return binds
@@ -57,12 +57,12 @@ struct OperatorMounts: Sendable, Equatable {
 
   /// Returns the directory of the Swift libraries that this process uses; nil if they are in the
   /// binary or in a system directory.
-  static func libraryFolder(maps: String) -> String? {
+  static func libraryDirectory(maps: String) -> String? {
     let name = "/libswiftCore.so"
     let line = maps.split(separator: "\n").first { $0.hasSuffix(name) }
     guard let line, let start = line.firstIndex(of: "/") else { return nil }
-    let folder = line[start...].dropLast(name.count)
-    return ["/lib", "/usr/lib"].contains(String(folder)) || folder.hasPrefix("/usr/lib/x86")
-      ? nil : String(folder)
+    let directory = line[start...].dropLast(name.count)
+    return ["/lib", "/usr/lib"].contains(String(directory)) || directory.hasPrefix("/usr/lib/x86")
+      ? nil : String(directory)
   }
 }

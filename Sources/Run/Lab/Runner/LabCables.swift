@@ -40,17 +40,17 @@ package struct LabCables: Sendable {
 
   private func setCable(at text: String, isCut: Bool) async throws {
     let ends = try disconnectedEnds(text)
-    guard TextFile.exists(lab.folder.path) else {
+    guard TextFile.exists(lab.directory.path) else {
       throw Failure(.state, "the lab is not running", remedy: "start it: kubewright lab up")
     }
     try await lab.locked {
       for end in ends {
-        let file = lab.folder.directory(of: end.machine).cut(end.interface)
+        let file = lab.directory.directory(of: end.machine).cut(end.interface)
         if isCut { try TextFile.write("", to: file) } else { unlink(file) }
         let machine = try lab.machine(end.machine)
         let port = lab.fabric.ports(of: machine).first { $0.interface == end.interface }
         // A stopped machine has no port. It will find the file when it boots.
-        if let port, MachineProcess(at: lab.folder.directory(of: end.machine))?.isAlive == true {
+        if let port, MachineProcess(at: lab.directory.directory(of: end.machine))?.isAlive == true {
           try await LocalCommand([
             "ip", "-n", lab.names.lab, "link", "set", "dev", port.name, isCut ? "down" : "up",
           ]).run("\(isCut ? "cut" : "reconnect") the cable at \(end)")

@@ -67,8 +67,8 @@ package struct LabClusterSpec: Sendable {
     }
     if !lab.topology.cluster.contains(where: { $0.key == "artifacts" }) {
       // No registry has the images that the lab builds.
-      let folder = images.directory.jsonQuoted
-      lines.append("  artifacts: {sources: [published, build, {folder: \(folder)}]}")
+      let directory = images.directory.jsonQuoted
+      lines.append("  artifacts: {sources: [published, build, {folder: \(directory)}]}")
       if !images.dnsImages.allSatisfy(\.exists),
         !lab.topology.cluster.contains(where: { $0.key == "addons" })
       {

@@ -9,7 +9,7 @@ import Values
 /// All state is in the lab's directory, so another process can continue at any time.
 package struct LabContext: Sendable {
   package let topology: Topology
-  let folder: LabDirectory
+  let directory: LabDirectory
   let names: LabNames
   let cache: RootFileSystemCache
   let artifacts: ArtifactStore
@@ -29,8 +29,8 @@ package struct LabContext: Sendable {
     progress: @escaping LabProgress
   ) {
     self.topology = topology
-    folder = LabDirectory(directory)
-    names = LabNames(topology: topology.name, directory: folder.path)
+    self.directory = LabDirectory(directory)
+    names = LabNames(topology: topology.name, directory: self.directory.path)
     self.cache = RootFileSystemCache(cache: LabDirectory(cache).path)
     artifacts = ArtifactStore(cache: LabDirectory(cache).path + "/artifacts")
     operatorMounts = OperatorMounts(
@@ -40,11 +40,11 @@ package struct LabContext: Sendable {
     self.progress = progress
   }
 
-  var shell: LabShell { LabShell(folder: folder) }
+  var shell: LabShell { LabShell(directory: directory) }
   var fabric: Fabric { Fabric(names: names, topology: topology) }
 
   func locked<Result>(_ body: () async throws -> Result) async throws -> Result {
-    try await FileLock.hold(folder.lock) {
+    try await FileLock.hold(directory.lock) {
       throw Failure(
         .locked,
         "another process is changing the lab \(topology.name)",

@@ -15,7 +15,7 @@ struct LabControlGroups: Sendable {
 
   /// Removes a stopped machine's control groups, which works only when its last process has ended.
   func remove(of name: String) async throws {
-    let directory = lab.folder.directory(of: name)
+    let directory = lab.directory.directory(of: name)
     let groups = (TextFile.read(directory.controlGroups) ?? "").split(separator: "\n").map(
       String.init
     )

@@ -9,10 +9,10 @@ struct LabKeys: Sendable {
 
   /// Creates the SSH key for all hosts of the lab, unless it exists.
   func makeKey() async throws {
-    guard !TextFile.exists(lab.folder.publicKey) else { return }
-    unlink(lab.folder.key)
+    guard !TextFile.exists(lab.directory.publicKey) else { return }
+    unlink(lab.directory.key)
     try await LocalCommand([
-      "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", lab.names.lab, "-f", lab.folder.key,
+      "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", lab.names.lab, "-f", lab.directory.key,
     ]).run("create the lab's key")
   }
 
@@ -22,8 +22,8 @@ struct LabKeys: Sendable {
       name: machine.name,
       address: machine.address,
       user: machine.user,
-      identityFile: lab.folder.key,
-      knownHostsFile: lab.folder.knownHosts,
+      identityFile: lab.directory.key,
+      knownHostsFile: lab.directory.knownHosts,
       hostKey: try hostKey(of: machine)
     )
   }
@@ -34,7 +34,7 @@ struct LabKeys: Sendable {
   }
 
   private func hostKey(of machine: Machine) throws -> String {
-    let path = lab.folder.directory(of: machine.name).hostKey + ".pub"
+    let path = lab.directory.directory(of: machine.name).hostKey + ".pub"
     let words = TextFile.read(path)?.split(whereSeparator: \.isWhitespace) ?? []
     guard words.count >= 2 else {
       throw Failure(

@@ -23,7 +23,7 @@ package struct LabRunner: Sendable {
   ///   host that does not start.
   package func up() async throws -> [LabHost] {
     try await network.checkManagementNetwork()
-    try TextFile.makeDirectory(lab.folder.path, mode: 0o700)
+    try TextFile.makeDirectory(lab.directory.path, mode: 0o700)
     return try await lab.locked {
       var roots: [String: String] = [:]
       for machine in lab.topology.machines {
@@ -35,11 +35,11 @@ package struct LabRunner: Sendable {
           topology: lab.topology,
           machine: machine,
           ports: lab.fabric.ports(of: machine),
-          directory: lab.folder.directory(of: machine.name),
-          folder: lab.folder
+          directory: lab.directory.directory(of: machine.name),
+          labDirectory: lab.directory
         ).make(over: roots[machine.name] ?? "", key: machine.kind.rootFileSystem.key)
       }
-      try TextFile.write(try keys.knownHosts(), to: lab.folder.knownHosts)
+      try TextFile.write(try keys.knownHosts(), to: lab.directory.knownHosts)
       try await LocalCommand("sh", "-s").run(
         "create the lab's network",
         input: lab.fabric.setupScript
@@ -63,7 +63,7 @@ package struct LabRunner: Sendable {
   ///
   /// This includes hosts that are no longer in the topology.
   package func down() async throws {
-    guard TextFile.exists(lab.folder.path) else {
+    guard TextFile.exists(lab.directory.path) else {
       try await LocalCommand("sh", "-s").run(
         "remove the lab's network",
         input: Fabric.removalScript(lab: lab.names.lab)
@@ -71,20 +71,26 @@ package struct LabRunner: Sendable {
       return
     }
     try await lab.locked {
-      for name in lab.folder.machines {
-        MachineProcess(at: lab.folder.directory(of: name))?.kill()
+      for name in lab.directory.machines {
+        MachineProcess(at: lab.directory.directory(of: name))?.kill()
       }
-      for name in lab.folder.machines { try await controlGroups.remove(of: name) }
+      for name in lab.directory.machines { try await controlGroups.remove(of: name) }
       try await LocalCommand("sh", "-s").run(
         "remove the lab's network",
         input: Fabric.removalScript(lab: lab.names.lab)
       )
       controlGroups.removeParents()
       // Nothing should be mounted below. If something is, its files must not be deleted.
-      try await LocalCommand("rm", "-rf", "--one-file-system", lab.folder.hosts, lab.folder.path)
-        .run(
-          "remove \(lab.folder.path)"
-        )
+      try await LocalCommand(
+        "rm",
+        "-rf",
+        "--one-file-system",
+        lab.directory.hosts,
+        lab.directory.path
+      )
+      .run(
+        "remove \(lab.directory.path)"
+      )
     }
   }
 
@@ -94,7 +100,7 @@ package struct LabRunner: Sendable {
     return try await withThrowingTaskGroup { group in
       for (index, machine) in lab.topology.machines.enumerated() {
         group.addTask {
-          let directory = lab.folder.directory(of: machine.name)
+          let directory = lab.directory.directory(of: machine.name)
           var status = LabHostStatus(
             name: machine.name,
             address: machine.address,
@@ -125,7 +131,7 @@ package struct LabRunner: Sendable {
   /// - Throws: `Failure` (`unreachable`) if the host is not running.
   package func exec(host: String, command: [String]) async throws -> Int32 {
     let machine = try lab.machine(host)
-    guard MachineProcess(at: lab.folder.directory(of: host))?.isAlive == true else {
+    guard MachineProcess(at: lab.directory.directory(of: host))?.isAlive == true else {
       throw Failure(
         .unreachable,
         host: host,
@@ -164,9 +170,9 @@ package struct LabRunner: Sendable {
   /// With `losesDisk`, the disk is deleted too, and `up` creates a new machine with new keys.
   package func kill(host: String, losesDisk: Bool = false) async throws {
     let machine = try lab.machine(host)
-    guard TextFile.exists(lab.folder.path) else { return }
+    guard TextFile.exists(lab.directory.path) else { return }
     try await lab.locked {
-      let directory = lab.folder.directory(of: machine.name)
+      let directory = lab.directory.directory(of: machine.name)
       MachineProcess(at: directory)?.kill()
       try await controlGroups.remove(of: machine.name)
       guard losesDisk else { return }

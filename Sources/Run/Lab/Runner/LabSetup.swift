@@ -57,7 +57,7 @@ package struct LabSetup: Sendable {
   /// - Throws: `Failure` (`preflight`) if hosts cannot start here.
   package func prepareMachine() async throws -> [String] {
     guard lab.topology.machines.contains(where: { $0.system != .vm }) else { return [] }
-    let outcome = try await LocalCommand("sh", "-s", lab.folder.path, lab.cache.folder)
+    let outcome = try await LocalCommand("sh", "-s", lab.directory.path, lab.cache.directory)
       .outcome(input: Shell.library(PackageResources.preflight_sh) + "\n")
     guard outcome.exitCode == 0 else {
       throw Failure(

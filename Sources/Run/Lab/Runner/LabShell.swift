@@ -6,7 +6,7 @@ import Values
 /// Runs commands on the lab's hosts over OpenSSH, with the lab's keys and without the user's
 /// settings.
 struct LabShell: Sendable, Equatable {
-  let folder: LabDirectory
+  let directory: LabDirectory
 
   /// Returns the ssh command that runs `command` as root on `machine`, with every word unchanged.
   ///
@@ -24,8 +24,8 @@ struct LabShell: Sendable, Equatable {
       // A host that reboots or loses its power does not close its connections.
       "ServerAliveInterval=20", "IdentitiesOnly=yes",
       "LogLevel=ERROR", "GlobalKnownHostsFile=none",
-      "UserKnownHostsFile=\(Self.path(folder.knownHosts))",
-      "IdentityFile=\(Self.path(folder.key))",
+      "UserKnownHostsFile=\(Self.path(directory.knownHosts))",
+      "IdentityFile=\(Self.path(directory.key))",
     ]
     return LocalCommand(
       ["ssh", "-F", "none", terminal ? "-t" : "-T"] + options.flatMap { ["-o", $0] }

@@ -8,7 +8,7 @@ struct MachineStarter: Sendable {
   let lab: LabContext
 
   func start(_ machine: Machine) async throws {
-    let directory = lab.folder.directory(of: machine.name)
+    let directory = lab.directory.directory(of: machine.name)
     if MachineProcess(at: directory)?.isAlive == true {
       return try await wait(for: machine) { try await lab.shell.answers(machine) }
     }
@@ -34,7 +34,7 @@ struct MachineStarter: Sendable {
 
   /// Waits until `isDone`, and fails if the machine's process ends or it is too slow.
   func wait(for machine: Machine, isDone: () async throws -> Bool) async throws {
-    let directory = lab.folder.directory(of: machine.name)
+    let directory = lab.directory.directory(of: machine.name)
     let clock = ContinuousClock()
     let start = clock.now
     let pace = machine.kind.pace

@@ -49,6 +49,6 @@ package struct TopologyFiles: Sendable {
       let remedy = "correct its permissions"
       return try UserFile.text(path, limit: .smallFile, what: "configuration", remedy: remedy)
     },
-    isDirectory: { PathKind(at: $0) == .folder }
+    isDirectory: { PathKind(at: $0) == .directory }
   )
 }

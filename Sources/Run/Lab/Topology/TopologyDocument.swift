@@ -26,7 +26,7 @@ struct TopologyDocument {
   /// Returns the document's root; nil after an error.
   mutating func parse(_ text: String) -> Entry? {
     let start = SourcePosition(file: file, line: 1, column: 1)
-    do throws(YAMLFault) {
+    do throws(YAMLError) {
       guard let node = try YAMLReader.document(text, file: file) else {
         diagnostics.append(Diagnostic(.error, at: start, "the file is empty"))
         return nil

@@ -21,7 +21,7 @@ struct PackageRepository: Sendable, Equatable {
     "\(system.key)-packages-\(Digest(of: packages.joined(separator: " ") + Self.script).short)"
   }
 
-  func path(in cache: RootFileSystemCache) -> String { "\(cache.folder)/\(key)" }
+  func path(in cache: RootFileSystemCache) -> String { "\(cache.directory)/\(key)" }
 
   /// Downloads the packages, unless the cache has them; it must have the root file system.
   /// - Throws: `Failure` (`step`) with apt's last lines.

@@ -13,8 +13,8 @@ struct QEMU: Sendable, Equatable {
   /// The machine that QEMU provides for an architecture.
   struct Board: Sendable, Equatable {
     var architecture: Architecture
-    var program: String
-    /// The Debian package with `program`.
+    var binary: String
+    /// The Debian package with `binary`.
     var package: String
     var model: String
     /// A processor without the features that are slow to emulate, such as AVX and pointer
@@ -62,7 +62,7 @@ extension QEMU.Board {
   private static let all = [
     Self(
       architecture: .amd64,
-      program: "qemu-system-x86_64",
+      binary: "qemu-system-x86_64",
       package: "qemu-system-x86",
       model: "q35",
       emulatedProcessor: "qemu64,+aes,+pclmulqdq,+ssse3,+sse4.1,+sse4.2,+popcnt",
@@ -70,7 +70,7 @@ extension QEMU.Board {
     ),
     Self(
       architecture: .arm64,
-      program: "qemu-system-aarch64",
+      binary: "qemu-system-aarch64",
       package: "qemu-system-arm",
       model: "virt,gic-version=max",
       emulatedProcessor: "cortex-a72",
@@ -94,7 +94,7 @@ extension QEMU.Board {
       case .kvm: ["-accel", "kvm", "-cpu", "host"]
       case .emulation: ["-accel", "tcg", "-cpu", emulatedProcessor]
       }
-    return [program, "-machine", model] + processor + [
+    return [binary, "-machine", model] + processor + [
       "-m", "\(memory >> 20)", "-nodefaults", "-display", "none", "-no-reboot",
       "-kernel", "lower/boot/vmlinuz",
       "-append", (["console=\(console)", "quiet"] + kernel).joined(separator: " "),
@@ -102,7 +102,7 @@ extension QEMU.Board {
   }
 
   /// Boots the kernel with KVM and without a disk: it reports that on its console, and reboots.
-  var trial: [String] {
+  var probe: [String] {
     ["timeout", "--foreground", "--signal=KILL", "5"]
       + words(.kvm, memory: 256 << 20, kernel: ["panic=-1"])
       + ["-serial", "stdio"]
@@ -113,13 +113,13 @@ extension QEMU.Board {
   /// Inside another virtual machine, /dev/kvm may exist although guests hang or crash.
   func accelerator(in directory: String) async throws -> QEMU.Accelerator {
     guard architecture.runsHere, TextFile.exists("/dev/kvm") else { return .emulation }
-    return QEMU.Accelerator(after: try await LocalCommand(trial, folder: directory).outcome())
+    return QEMU.Accelerator(after: try await LocalCommand(probe, directory: directory).outcome())
   }
 }
 
 extension QEMU.Accelerator {
   /// A processor that crashes before the kernel has a console also reboots, but prints nothing.
-  init(after trial: LocalCommand.Outcome) {
-    self = trial.exitCode == 0 && !trial.output.isEmpty ? .kvm : .emulation
+  init(after probe: LocalCommand.Outcome) {
+    self = probe.exitCode == 0 && !probe.output.isEmpty ? .kvm : .emulation
   }
 }

@@ -58,13 +58,15 @@ struct VirtualMachine: MachineKind {
 
   /// Under software emulation on a busy machine, a login takes several seconds, and uses
   /// processor time that the boot needs.
-  var pace: MachinePace { MachinePace(boot: .seconds(900), greeting: 60, pause: .seconds(2)) }
+  var pace: MachineTimeouts {
+    MachineTimeouts(boot: .seconds(900), greeting: 60, pause: .seconds(2))
+  }
 
   /// QEMU needs more than the guest's memory, and limits that itself.
   var memoryLimit: Int? { nil }
 
   func missingPrerequisites(searchPath: String) -> [MissingPrerequisite] {
-    let emulator = QEMU.Board(machine.userland.architecture).map { [($0.program, $0.package)] }
+    let emulator = QEMU.Board(machine.userland.architecture).map { [($0.binary, $0.package)] }
     let commands = [("mke2fs", "e2fsprogs"), ("mkswap", "util-linux"), ("busybox", "busybox")]
     let missing = Prerequisites.missing((emulator ?? []) + commands, in: searchPath)
     if TextFile.exists("/dev/net/tun") { return missing }

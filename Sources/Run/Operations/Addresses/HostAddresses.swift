@@ -51,10 +51,10 @@ struct HostAddresses: Sendable {
       record = try StateDirectory(unpackedIn: backup).read()
     }
     let open = spec.hosts.filter { $0.nodeIP == .unspecified }
-    let former = recorded(open, in: record)
+    let previous = recorded(open, in: record)
     let asked = open.filter { host in
       switch lookup {
-      case .usual, .available: return former[host.name]?.source != ChosenAddress.Source(host)
+      case .usual, .available: return previous[host.name]?.source != ChosenAddress.Source(host)
       case .restoring: return true
       case .recorded, .assumed, .unneeded: return false
       }
@@ -66,20 +66,20 @@ struct HostAddresses: Sendable {
     let faults = asked.compactMap { host in
       fault(
         failures[host.name],
-        isRecorded: former[host.name] != nil,
+        isRecorded: previous[host.name] != nil,
         isOptional: isRunning && host.roles == [.worker]
       )
     }
     guard faults.isEmpty || lookup == .available else { throw Failures(faults) }
 
     let networks = answers.compactMapValues { try? $0.get() }
-    let found = try choose(from: networks, spec, former, record)
-    var chosen = former
+    let found = try choose(from: networks, spec, previous, record)
+    var chosen = previous
     var moves: [String] = []
     for host in asked {
       guard let new = found[host.name] else { continue }
       chosen[host.name] = ChosenAddress(new, from: ChosenAddress.Source(host))
-      let old = former[host.name]?.nodeIP
+      let old = previous[host.name]?.nodeIP
       guard old?.all.allSatisfy({ new.all.contains($0) }) != true else { continue }
       await events(.note("\(host.name) gets the nodeIP \(new)"))
       if let old { moves.append("the nodeIP of \(host.name) changes from \(old) to \(new)") }
@@ -140,14 +140,14 @@ struct HostAddresses: Sendable {
   private static func choose(
     from networks: [String: HostNetworks],
     _ spec: ClusterSpec,
-    _ former: [String: ChosenAddress],
+    _ previous: [String: ChosenAddress],
     _ record: StateRecord
   ) throws -> [String: PerFamily<IPAddress>] {
     var hosts: [NodeAddresses.Host] = []
     var peers: Set<IPAddress> = []
     for host in spec.hosts {
       guard let own = networks[host.name] else {
-        peers.formUnion((former[host.name]?.nodeIP ?? host.nodeIPs).all)
+        peers.formUnion((previous[host.name]?.nodeIP ?? host.nodeIPs).all)
         continue
       }
       hosts.append(
@@ -156,13 +156,13 @@ struct HostAddresses: Sendable {
           named: host.ssh.flatMap { IPAddress($0.address) },
           addresses: own.addresses.filter { $0.address != spec.controlPlane.virtualIP },
           interface: host.nodeInterface,
-          former: former[host.name]?.nodeIP.all ?? [],
+          previous: previous[host.name]?.nodeIP.all ?? [],
           isSwitch: host.profile == .eos
         )
       )
     }
     let ofPods = record.podSubnets.values.first?.all.map(\.family)
-    let ofHosts = former.values.first?.nodeIP.all.map(\.family)
+    let ofHosts = previous.values.first?.nodeIP.all.map(\.family)
     let families = spec.ipFamilies ?? ofPods ?? ofHosts ?? [NodeAddresses.family(of: hosts)]
     var found: [String: PerFamily<IPAddress>] = [:]
     for family in families {

@@ -16,7 +16,7 @@ enum NodeAddresses {
     /// The interface that the user has asked for.
     var interface: String?
     /// Its addresses in the cluster so far.
-    var former: [IPAddress] = []
+    var previous: [IPAddress] = []
     var isSwitch: Bool = false
   }
 
@@ -89,7 +89,7 @@ enum NodeAddresses {
       let usable = narrowed.addresses.map(\.address)
       if usable.isEmpty {
         faults.append(lacking(family, on: host))
-      } else if let kept = host.former.first(where: { usable.contains($0) }) {
+      } else if let kept = host.previous.first(where: { usable.contains($0) }) {
         chosen[host.name] = kept
       } else if host.interface != nil {
         chosen[host.name] =

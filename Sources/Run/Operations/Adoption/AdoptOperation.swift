@@ -17,7 +17,7 @@ import Values
 package struct AdoptOperation: Sendable {
   private let name: String
   /// Empty, or with a final slash.
-  private let folder: String
+  private let directory: String
   private let fleet: Fleet
   private let state: StateDirectory
   private let events: EventSink
@@ -25,14 +25,14 @@ package struct AdoptOperation: Sendable {
   /// `file` is the path of the new spec, next to which the files that it names are written.
   package init(name: String, file: String, fleet: Fleet, events: @escaping EventSink) {
     self.name = name
-    folder = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
+    directory = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
     self.fleet = fleet
     state = StateDirectory(besideSpec: file, cluster: name)
     self.events = events
   }
 
   /// - Throws: `Failure` or `Failures` with everything that prevents it; nothing is written then.
-  package func run() async throws -> (spec: ClusterSpec, settings: Takeover) {
+  package func run() async throws -> (spec: ClusterSpec, settings: ClusterAdoption) {
     await events(.phase("read the cluster"))
     let found = try await fleet.all { member in
       let facts = try await member.access.probe().facts
@@ -57,7 +57,7 @@ package struct AdoptOperation: Sendable {
     }
     let cluster = try ExistingCluster(name: name, hosts: hosts)
     let (spec, settings) = try cluster.takeover()
-    let copies = AdoptedFiles(of: settings, in: folder)
+    let copies = AdoptedFiles(of: settings, in: directory)
     try copies.requireFree()
     let keys = try AdoptedKeys(cluster: cluster).read()
     try state.create()
@@ -66,12 +66,12 @@ package struct AdoptOperation: Sendable {
       serviceAccountKey: keys.serviceAccount,
       encryptionKeys: cluster.encryption.keys
     )
-    let folders: [String: String]? = AdoptedHosts(cluster: cluster).etcdData(spec)
+    let directories: [String: String]? = AdoptedHosts(cluster: cluster).etcdData(spec)
     // No later run may start an empty etcd instead.
-    try state.record(etcd: EtcdRecord().after(.adopt(folders: folders)))
+    try state.record(etcd: EtcdRecord().after(.adopt(directories: directories)))
     try state.record(podSubnets: ExistingNetwork(cluster: cluster).podSubnets(spec))
     try state.update { $0.adopt(kubeletsOf: spec.hosts(with: .worker)) }
-    try Checkout(ofSpec: folder + "cluster.yaml").ignoreSecrets(and: settings.secrets)
+    try Checkout(ofSpec: directory + "cluster.yaml").ignoreSecrets(and: settings.secrets)
     try copies.write()
     for note in cluster.losses(spec) + settings.warnings {
       await events(.note("warning: after `up`, \(note)"))

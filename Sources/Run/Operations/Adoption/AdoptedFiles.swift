@@ -12,19 +12,19 @@ import Foundation
 
 /// The files that `adopt` puts beside the spec.
 package struct AdoptedFiles {
-  private let settings: Takeover
-  private let folder: String
+  private let settings: ClusterAdoption
+  private let directory: String
 
-  /// `folder` is empty, or has a final slash.
-  package init(of settings: Takeover, in folder: String) {
-    (self.settings, self.folder) = (settings, folder)
+  /// `directory` is empty, or has a final slash.
+  package init(of settings: ClusterAdoption, in directory: String) {
+    (self.settings, self.directory) = (settings, directory)
   }
 
   func requireFree() throws {
     for (file, text) in settings.files.sorted(by: { $0.key < $1.key })
-    where FileManager.default.contents(atPath: folder + file) != Data(text.utf8) {
+    where FileManager.default.contents(atPath: directory + file) != Data(text.utf8) {
       try InitOperation.requireFree(
-        folder + file,
+        directory + file,
         remedy: "name a file in another directory with --file"
       )
     }
@@ -33,7 +33,7 @@ package struct AdoptedFiles {
   /// - Throws: `Failure` (`state`).
   package func write() throws {
     guard !settings.files.isEmpty else { return }
-    let path: String = folder + Takeover.folder
+    let path: String = directory + ClusterAdoption.directory
     do {
       try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
     } catch {
@@ -46,7 +46,7 @@ package struct AdoptedFiles {
     }
     try AtomicFile.write(
       settings.files.map {
-        (folder + $0, Array($1.utf8), settings.secrets.contains($0) ? 0o600 : 0o644)
+        (directory + $0, Array($1.utf8), settings.secrets.contains($0) ? 0o600 : 0o644)
       }
     )
   }

@@ -21,9 +21,9 @@ struct AdoptedHosts {
       {
         specs.append(spec)
       } else {
-        let isOther = ExistingCluster.programs.contains { host.flags(of: $0) != nil }
+        let isOther = ExistingCluster.components.contains { host.flags(of: $0) != nil }
         faults.append(
-          Failure.obstacle(
+          Failure.blocker(
             host,
             "is not a node of the cluster",
             isOther
@@ -37,7 +37,7 @@ struct AdoptedHosts {
     let others: [String] = Set(cluster.nodeNames).subtracting(specs.map(\.name)).sorted()
     if !others.isEmpty, faults.isEmpty {
       faults.append(
-        Failure.obstacle(
+        Failure.blocker(
           nil,
           "the cluster has more nodes: \(others.map { TerminalText.escape($0) }.joined(separator: ", "))",
           "name their hosts too, or remove nodes that are gone with `kubectl delete node`"
@@ -135,9 +135,9 @@ struct AdoptedHosts {
 
   /// The directories with the data of etcd services, by the names of `spec`; nil if there are none.
   func etcdData(_ spec: ClusterSpec) -> [String: String]? {
-    let folders = zip(cluster.hosts, spec.hosts).compactMap { host, spec in
+    let directories = zip(cluster.hosts, spec.hosts).compactMap { host, spec in
       host.facts.etcdData.map { (spec.name, $0) }
     }
-    return folders.isEmpty ? nil : Dictionary(folders) { $1 }
+    return directories.isEmpty ? nil : Dictionary(directories) { $1 }
   }
 }

@@ -13,14 +13,14 @@ package struct ExistingCluster: Sendable {
   package typealias Host = ExistingHost
 
   /// The components of a control plane.
-  static let programs = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
+  static let components = ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"]
 
   let name: String
   let hosts: [Host]
   /// The first control plane, which knows the whole cluster.
   let first: Host
-  let apiServer: RunningProgram
-  let controllers: RunningProgram
+  let apiServer: RunningComponent
+  let controllers: RunningComponent
   /// Whether its control plane runs as services, and not as static pods of kubeadm.
   let isByHand: Bool
   let encryption: AdoptedEncryption
@@ -55,16 +55,16 @@ package struct ExistingCluster: Sendable {
 
   /// Describes the cluster as it is.
   /// - Throws: `Failures` (`preflight`) with everything that a spec cannot express.
-  package func takeover() throws -> (spec: ClusterSpec, settings: Takeover) {
+  package func takeover() throws -> (spec: ClusterSpec, settings: ClusterAdoption) {
     let stopped: [Failure] = hosts.flatMap(\.stoppedServices)
     guard stopped.isEmpty else { throw Failures(stopped) }
     guard first.failedRequest == nil else { throw silent() }
     let outline: ClusterSpec = try SpecOutline(cluster: self).spec()
-    let settings: Takeover = Takeover(
+    let settings: ClusterAdoption = ClusterAdoption(
       of: RunningHosts(cluster: self).all(in: outline),
       outline: outline
     )
-    let faults: [Failure] = AdoptionFaults(cluster: self).all(outline) + settings.faults
+    let faults: [Failure] = AdoptionBlockers(cluster: self).all(outline) + settings.faults
     guard faults.isEmpty else { throw Failures(faults) }
     let read = SpecReader.read(text: settings.text, file: "cluster.yaml")
     guard let spec = read.spec else {

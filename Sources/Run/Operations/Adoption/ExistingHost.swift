@@ -11,19 +11,19 @@ package struct ExistingHost: Sendable {
   let ssh: SSHSpec?
   let facts: HostFacts
   var files: ClusterFiles
-  private var programs: [String: RunningProgram] = [:]
+  private var components: [String: RunningComponent] = [:]
 
-  static let all: [String] = ExistingCluster.programs + ["kubelet", "kube-proxy"]
+  static let all: [String] = ExistingCluster.components + ["kubelet", "kube-proxy"]
 
   package init(ssh: SSHSpec?, facts: HostFacts, files: ClusterFiles) {
     (self.ssh, self.facts, self.files) = (ssh, facts, files)
-    for name in Self.all { programs[name] = read(name) }
+    for name in Self.all { components[name] = read(name) }
   }
 
   /// Returns a component that runs as a service or in a pod; nil if the host does not have it.
-  func flags(of program: String) -> RunningProgram? { programs[program] }
+  func flags(of component: String) -> RunningComponent? { components[component] }
 
-  func isService(_ program: String) -> Bool { files["service:\(program)"] != nil }
+  func isService(_ component: String) -> Bool { files["service:\(component)"] != nil }
 
   /// An error for each service whose settings, or whose role, the spec would lack.
   var stoppedServices: [Failure] {
@@ -47,7 +47,7 @@ package struct ExistingHost: Sendable {
   }
 
   /// A static pod that is between two starts has only its manifest.
-  private func read(_ name: String) -> RunningProgram? {
+  private func read(_ name: String) -> RunningComponent? {
     func parts(_ file: String) -> [String]? {
       files["\(file):\(name)"].map { $0.revealText().split(separator: "\0").map(String.init) }
     }
@@ -57,56 +57,56 @@ package struct ExistingHost: Sendable {
       ["command", "args"].flatMap { found[$0]?.array ?? [] }.compactMap(\.string)
     }
     guard let words = parts("service") ?? parts("process") ?? written else { return nil }
-    var program = RunningProgram(name, words: words, environment: parts("environment") ?? [])
-    program.config = document("config:\(name)")
-    program.files = namedFiles(of: name)
+    var component = RunningComponent(name, words: words, environment: parts("environment") ?? [])
+    component.config = document("config:\(name)")
+    component.files = namedFiles(of: name)
     for mount in container?["volumeMounts"]?.array ?? [] {
       let volume: JSONValue? = pod?["volumes"]?.array.first { $0["name"] == mount["name"] }
       guard let path = mount["mountPath"]?.string else { continue }
-      program.mounts[String(path.hasSuffix("/") ? path.dropLast() : path[...])] =
+      component.mounts[String(path.hasSuffix("/") ? path.dropLast() : path[...])] =
         volume?["hostPath"]?["path"]?.string.map { $0.hasSuffix("/") ? String($0.dropLast()) : $0 }
     }
-    return program
+    return component
   }
 
   private func document(_ name: String) -> JSONValue? {
     files[name].flatMap { ManifestReader.document($0.revealText()) }
   }
 
-  private func namedFiles(of program: String) -> [String: String] {
-    let prefix: String = "file:\(program):"
+  private func namedFiles(of component: String) -> [String: String] {
+    let prefix: String = "file:\(component):"
     return Dictionary(
       files.names(after: prefix).map { ($0, files[prefix + $0]?.revealText() ?? "") }
     ) { $1 }
   }
 
-  var containerd: RunningProgram? {
+  var containerd: RunningComponent? {
     guard let dump = files["containerd"]?.revealText() else { return nil }
     let defaults: String = files["containerd-defaults"]?.revealText() ?? ""
-    var program = RunningProgram(containerd: dump, defaults: defaults)
-    program.files = namedFiles(of: "containerd")
-    return program
+    var component = RunningComponent(containerd: dump, defaults: defaults)
+    component.files = namedFiles(of: "containerd")
+    return component
   }
 
   /// A setting of the kubelet, whose flags win over its file.
   ///
   /// Source: `kubeletConfigFlagPrecedence` in cmd/kubelet/app/server.go of Kubernetes.
   func kubelet(_ flag: String, or field: String) -> String? {
-    programs["kubelet"].flatMap { $0[flag] ?? $0.config?[field]?.words }
+    components["kubelet"].flatMap { $0[flag] ?? $0.config?[field]?.words }
   }
 
   /// A setting of kube-proxy, which ignores its flags if it has a file.
   ///
   /// Source: `Options.Complete` in cmd/kube-proxy/app of Kubernetes.
   func proxy(_ flag: String, or field: String) -> String? {
-    programs["kube-proxy"].flatMap { $0["config"] == nil ? $0[flag] : $0.config?[field]?.words }
+    components["kube-proxy"].flatMap { $0["config"] == nil ? $0[flag] : $0.config?[field]?.words }
   }
 
   /// The static pods that stay, or that a worker would lose.
   var otherPods: [String] {
-    let isServer: Bool = programs["kube-apiserver"] != nil
+    let isServer: Bool = components["kube-apiserver"] != nil
     return files.pods.filter { name in
-      !ExistingCluster.programs.contains(name) && (isServer || !isLocalProxy(name))
+      !ExistingCluster.components.contains(name) && (isServer || !isLocalProxy(name))
     }
   }
 

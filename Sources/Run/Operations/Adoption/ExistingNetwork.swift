@@ -80,7 +80,7 @@ struct ExistingNetwork {
     // The hosts count too: the API may have failed to answer.
     let hasProxy = cluster.hosts.contains { host in
       host.flags(of: "kube-proxy") != nil
-        || host.facts.listening.contains { $0.program == "kube-proxy" }
+        || host.facts.listening.contains { $0.binary == "kube-proxy" }
     }
     if cluster.answer("kube-proxy")?["data"] == nil, !hasProxy { network.proxyMode = .none }
     return network

@@ -19,21 +19,21 @@ struct RunningHosts {
     return zip(cluster.hosts, spec.hosts).map { host, own in
       var running: RunningHost = RunningHost()
       // Root on any host can claim to run a server.
-      running.programs = ExistingCluster.programs.compactMap(host.flags).filter {
+      running.components = ExistingCluster.components.compactMap(host.flags).filter {
         own.roles.contains($0.name == "etcd" ? .etcd : .controlPlane)
       }
       guard let node = nodes[own.name] else { return running }
-      var kubelet: RunningProgram = host.flags(of: "kubelet") ?? RunningProgram("kubelet")
+      var kubelet: RunningComponent = host.flags(of: "kubelet") ?? RunningComponent("kubelet")
       kubelet.effective = cluster.answer("kubelet:\(own.name)")?["kubeletconfig"]
-      running.programs.append(kubelet)
+      running.components.append(kubelet)
       if spec.network.proxyMode != .none {
-        var proxy: RunningProgram = host.flags(of: "kube-proxy") ?? RunningProgram("kube-proxy")
+        var proxy: RunningComponent = host.flags(of: "kube-proxy") ?? RunningComponent("kube-proxy")
         // The pods of kubeadm's DaemonSet get its ConfigMap when they restart.
         if !host.isService("kube-proxy") { proxy.config = shared ?? proxy.config }
-        running.programs.append(proxy)
+        running.components.append(proxy)
       }
       if own.runtime.engine == .containerd, let runtime = host.containerd {
-        running.programs.append(runtime)
+        running.components.append(runtime)
       }
       let resolved: String = "/run/systemd/resolve/resolv.conf"
       if host.facts.paths.contains(resolved) { running.resolvers = resolved }

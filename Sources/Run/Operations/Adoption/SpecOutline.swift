@@ -34,7 +34,7 @@ struct SpecOutline {
       issuers != [spec.tokenIssuer]
     {
       spec.controlPlane.tokenIssuer = issuers.first
-      spec.controlPlane.formerTokenIssuers = Array(issuers.dropFirst())
+      spec.controlPlane.previousTokenIssuers = Array(issuers.dropFirst())
     }
     if hasOtherDNS(than: spec.network) { spec.addons.dns.type = DNSType.none }
     spec.controlPlane.extraSANs = otherNames(spec)

@@ -37,18 +37,18 @@ package struct BackupOperation: Sendable {
     )
     let passphrase: Sensitive = try ask()
     try await session.state.locked(onlyReads: true) {
-      try await SecretDirectory.with(besideSpec: spec) { folder in
+      try await SecretDirectory.with(besideSpec: spec) { directory in
         try AtomicFile.write(
           Array((session.specText ?? session.cluster.text).utf8),
-          to: "\(folder)/\(ClusterBackup.spec)",
+          to: "\(directory)/\(ClusterBackup.spec)",
           isSynced: false
         )
-        for warning in try SavedFiles(in: folder, besideSpec: spec).save() {
+        for warning in try SavedFiles(in: directory, besideSpec: spec).save() {
           await session.events(.note(warning))
         }
-        try await saveDatabase(to: "\(folder)/\(ClusterBackup.database)")
+        try await saveDatabase(to: "\(directory)/\(ClusterBackup.database)")
         await session.events(.phase("encrypt"))
-        try await ClusterBackup(path).pack(folder, session.state, passphrase: passphrase)
+        try await ClusterBackup(path).pack(directory, session.state, passphrase: passphrase)
       }
       // The state directory may be read-only.
       try? session.state.markBackup()

@@ -27,43 +27,43 @@ package struct ClusterBackup: Sendable {
   static let spec = "cluster.yaml"
   static let database = "etcd.db"
 
-  /// Packs `folder`, which has the spec and the database, with a copy of `state`.
-  func pack(_ folder: String, _ state: StateDirectory, passphrase: Sensitive) async throws {
-    let archive = try await Self.pack(state, and: Self.database, in: folder)
+  /// Packs `directory`, which has the spec and the database, with a copy of `state`.
+  func pack(_ directory: String, _ state: StateDirectory, passphrase: Sensitive) async throws {
+    let archive = try await Self.pack(state, and: Self.database, in: directory)
     try file.write(archive, passphrase: passphrase)
   }
 
-  /// Unpacks the backup into the new directory `folder`.
+  /// Unpacks the backup into the new directory `directory`.
   /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or the file is damaged.
-  package func unpack(into folder: String, passphrase: Sensitive) async throws {
-    let archive = "\(folder)/backup.tar.gz"
+  package func unpack(into directory: String, passphrase: Sensitive) async throws {
+    let archive = "\(directory)/backup.tar.gz"
     try file.read(to: archive, passphrase: passphrase)
-    try await Self.unpack(archive, into: folder)
-    guard access("\(folder)/\(Self.spec)", F_OK) == 0 else {
+    try await Self.unpack(archive, into: directory)
+    guard access("\(directory)/\(Self.spec)", F_OK) == 0 else {
       throw Failure(.invalidInput, "\(file.path) has no \(Self.spec), so it is not a backup")
     }
   }
 
-  /// Packs a copy of `state`, the file `name` of `folder`, and the spec and its files if they are
-  /// there; returns the archive, which is there too.
-  static func pack(_ state: StateDirectory, and name: String, in folder: String) async throws
+  /// Packs a copy of `state`, the file `name` of `directory`, and the spec and its files if they
+  /// are there; returns the archive, which is there too.
+  static func pack(_ state: StateDirectory, and name: String, in directory: String) async throws
     -> String
   {
     let names: [String] = [spec, name, SavedFiles.name].filter {
-      access("\(folder)/\($0)", F_OK) == 0
+      access("\(directory)/\($0)", F_OK) == 0
     }
-    let archive = "\(folder)/archive.tar.gz"
-    try state.export(into: folder)
-    try await tar(["-czf", archive, "-C", folder, StateDirectory.archiveName] + names)
+    let archive = "\(directory)/archive.tar.gz"
+    try state.export(into: directory)
+    try await tar(["-czf", archive, "-C", directory, StateDirectory.archiveName] + names)
     return archive
   }
 
   /// Unpacks the archive of a backup or of a shared state, and removes it.
   /// - Throws: `Failure` if it has no state, or one that this Kubewright version cannot read.
-  static func unpack(_ archive: String, into folder: String) async throws {
-    try await tar(["-xzf", archive, "--no-same-owner", "-C", folder])
+  static func unpack(_ archive: String, into directory: String) async throws {
+    try await tar(["-xzf", archive, "--no-same-owner", "-C", directory])
     try? FileManager.default.removeItem(atPath: archive)
-    let copy = StateDirectory(unpackedIn: folder)
+    let copy = StateDirectory(unpackedIn: directory)
     _ = try copy.read()
     guard copy.hasAuthorities else {
       throw Failure(.invalidInput, "the archive has no keys of a cluster")
@@ -73,7 +73,7 @@ package struct ClusterBackup: Sendable {
   /// Gives a new machine the credentials of a running cluster, from an unpacked archive.
   /// - Throws: `Failure` (`state`) if the state directory has credentials already.
   package static func bringKeys(
-    from folder: String,
+    from directory: String,
     to state: StateDirectory,
     for hosts: [HostSpec],
     keepsMachines: Bool = false
@@ -87,7 +87,7 @@ package struct ClusterBackup: Sendable {
         remedy: "use them, or move that directory aside first"
       )
     }
-    let copy: StateDirectory = StateDirectory(unpackedIn: folder)
+    let copy: StateDirectory = StateDirectory(unpackedIn: directory)
     if keepsMachines { try state.installHostKeys(of: copy, for: hosts) }
     try state.install(backup: copy, for: hosts)
   }

@@ -52,13 +52,13 @@ package struct RestoreFiles: Sendable {
     (encrypted, snapshot) = (state, path)
   }
 
-  /// Fills the new directory `folder` with the contents of a backup.
+  /// Fills the new directory `directory` with the contents of a backup.
   /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or a file is not whole.
-  package func unpack(into folder: String, passphrase: Sensitive, needsData: Bool) async throws
+  package func unpack(into directory: String, passphrase: Sensitive, needsData: Bool) async throws
     -> Kind
   {
-    try await ClusterBackup(encrypted).unpack(into: folder, passphrase: passphrase)
-    let database: String = "\(folder)/\(ClusterBackup.database)"
+    try await ClusterBackup(encrypted).unpack(into: directory, passphrase: passphrase)
+    let database: String = "\(directory)/\(ClusterBackup.database)"
     guard access(database, F_OK) != 0 else { return .backup }
     guard needsData else { return .pair }
     try Self.require(snapshot, remedy: "\(encrypted) has no data: download its snapshot too")
@@ -75,7 +75,7 @@ package struct RestoreFiles: Sendable {
     do { try FileManager.default.copyItem(atPath: source, toPath: database) } catch {
       throw Failure(
         .state,
-        "cannot copy \(snapshot) to \(folder)",
+        "cannot copy \(snapshot) to \(directory)",
         why: Failure.reason(of: error),
         remedy: "free some disk space"
       )
@@ -92,7 +92,7 @@ package struct RestoreFiles: Sendable {
       let why = String(cString: strerror(errno))
       throw Failure(.invalidInput, "cannot read \(path)", why: why, remedy: remedy)
     }
-    if PathKind(at: path) == .folder {
+    if PathKind(at: path) == .directory {
       throw Failure(.invalidInput, "'\(path)' is a directory", remedy: remedy)
     }
   }

@@ -17,20 +17,20 @@ package struct SavedFiles {
   static let name = "files"
 
   /// The directory with the backup's contents.
-  private let folder: String
+  private let directory: String
   /// The path of the user's cluster.yaml.
   private let spec: String
 
-  package init(in folder: String, besideSpec spec: String) {
-    self.folder = folder
+  package init(in directory: String, besideSpec spec: String) {
+    self.directory = directory
     self.spec = spec
   }
 
   /// The paths as the backup's spec has them.
   private var paths: [String] {
-    let bytes = FileManager.default.contents(atPath: "\(folder)/\(ClusterBackup.spec)") ?? Data()
+    let bytes = FileManager.default.contents(atPath: "\(directory)/\(ClusterBackup.spec)") ?? Data()
     let text = UserText.string(Array(bytes))
-    return SpecReader.read(text: text, file: spec).unchecked.map(NamedContents.hostFiles) ?? []
+    return SpecReader.read(text: text, file: spec).unchecked.map(ReferencedFiles.hostFiles) ?? []
   }
 
   private func original(_ path: String) -> String {
@@ -40,7 +40,7 @@ package struct SavedFiles {
   }
 
   private func copy(_ path: String) -> String {
-    "\(folder)/\(Self.name)/\(Digest(of: path).short)-\(URL(filePath: path).lastPathComponent)"
+    "\(directory)/\(Self.name)/\(Digest(of: path).short)-\(URL(filePath: path).lastPathComponent)"
   }
 
   /// Copies the files into the backup; returns a warning for each that cannot be read.
@@ -48,7 +48,7 @@ package struct SavedFiles {
   /// That is not an error, because a scheduled backup may run where the secrets are not.
   func save(preferring earlier: SavedFiles? = nil) throws -> [String] {
     try FileManager.default.createDirectory(
-      atPath: "\(folder)/\(Self.name)",
+      atPath: "\(directory)/\(Self.name)",
       withIntermediateDirectories: true
     )
     return try paths.compactMap { path in
@@ -84,29 +84,36 @@ package struct SavedFiles {
 }
 
 extension SavedFiles {
-  /// Puts the spec that was applied last and its files into `folder`, if hosts send the shared state
-  /// elsewhere or a service needs them; returns the warnings of `save`.
+  /// Puts the spec that was applied last and its files into `directory`, if hosts send the shared
+  /// state elsewhere or a service needs them; returns the warnings of `save`.
   ///
   /// The record has that spec and a seal of the files, so each applied change makes a new version.
-  static func saveAgreed(of state: StateDirectory, in folder: String) throws -> [String] {
+  static func saveAgreed(of state: StateDirectory, in directory: String) throws -> [String] {
     guard let text = try state.read().agreedSpec,
       let cluster = SpecReader.read(text: text, file: "").unchecked,
       cluster.etcd.snapshots.copiesState || cluster.needsMaintenance
     else { return [] }
-    try AtomicFile.write(Array(text.utf8), to: "\(folder)/\(ClusterBackup.spec)", isSynced: false)
-    let spec: String = "\(state.specFolder)/\(ClusterBackup.spec)"
-    let warnings: [String] = try Self(in: folder, besideSpec: spec)
+    try AtomicFile.write(
+      Array(text.utf8),
+      to: "\(directory)/\(ClusterBackup.spec)",
+      isSynced: false
+    )
+    let spec: String = "\(state.specDirectory)/\(ClusterBackup.spec)"
+    let warnings: [String] = try Self(in: directory, besideSpec: spec)
       .save(preferring: Self(in: state.path, besideSpec: spec))
-    try keep(from: folder, in: state)
+    try keep(from: directory, in: state)
     return warnings
   }
 
   /// Keeps an archive's files for later versions, because a timer's checkout may lack them and an
   /// operator's checkout may have unapplied edits.
-  static func keep(from folder: String, in state: StateDirectory) throws {
+  static func keep(from directory: String, in state: StateDirectory) throws {
     forget(in: state)
-    guard access("\(folder)/\(name)", F_OK) == 0 else { return }
-    try FileManager.default.copyItem(atPath: "\(folder)/\(name)", toPath: "\(state.path)/\(name)")
+    guard access("\(directory)/\(name)", F_OK) == 0 else { return }
+    try FileManager.default.copyItem(
+      atPath: "\(directory)/\(name)",
+      toPath: "\(state.path)/\(name)"
+    )
     StateOwner.keep("\(state.path)/\(name)")
   }
 

@@ -43,15 +43,15 @@ package enum SecretDirectory {
     }
     removeAbandoned(prefix, in: parent)
     // Other users must not be able to guess the name.
-    let folder = "\(parent)/\(prefix)\(getpid())-\(UUID().uuidString)"
-    guard mkdir(folder, 0o700) == 0 else {
+    let directory = "\(parent)/\(prefix)\(getpid())-\(UUID().uuidString)"
+    guard mkdir(directory, 0o700) == 0 else {
       throw failure(
-        folder,
+        directory,
         remedy: "make the spec's directory writable, or set TMPDIR to one that is"
       )
     }
-    defer { try? FileManager.default.removeItem(atPath: folder) }
-    return try await body(folder)
+    defer { try? FileManager.default.removeItem(atPath: directory) }
+    return try await body(directory)
   }
 
   /// Removes this user's directories whose process has ended, because they may hold keys.

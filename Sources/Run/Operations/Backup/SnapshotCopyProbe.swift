@@ -75,7 +75,7 @@ struct SnapshotCopyProbe: Sendable {
 
   private func attempt(on member: Fleet.Member) async throws -> String {
     let result: ScriptResult = try await member.transport.run(
-      script: SnapshotCopy.trial(seconds: max(1, timeout.components.seconds)),
+      script: SnapshotCopy.probe(seconds: max(1, timeout.components.seconds)),
       // The snapshot comes first, and has a limit of its own.
       deadline: timeout + .seconds(1260),
       onLine: { _ in }

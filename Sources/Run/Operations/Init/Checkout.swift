@@ -21,14 +21,14 @@ package struct Checkout: Sendable {
   ]
 
   /// Absolute, with a final slash.
-  private let folder: String
+  private let directory: String
 
   package init(ofSpec file: String) {
-    folder = Self.prefix(URL(filePath: file).absoluteURL.deletingLastPathComponent().path)
+    directory = Self.prefix(URL(filePath: file).absoluteURL.deletingLastPathComponent().path)
   }
 
-  private static func prefix(_ folder: String) -> String {
-    let path: String = URL(filePath: folder).standardized.path
+  private static func prefix(_ directory: String) -> String {
+    let path: String = URL(filePath: directory).standardized.path
     return path.hasSuffix("/") ? path : path + "/"
   }
 
@@ -38,12 +38,12 @@ package struct Checkout: Sendable {
     home: String = ProcessInfo.processInfo.environment["HOME"] ?? "/root"
   ) -> String {
     guard !path.hasPrefix("~") else { return path }
-    let absolute: String = path.hasPrefix("/") ? path : folder + path
+    let absolute: String = path.hasPrefix("/") ? path : directory + path
     let (plain, home): (String, String) = (
       URL(filePath: absolute).standardized.path, Self.prefix(home)
     )
-    if plain.hasPrefix(folder), !home.hasPrefix(folder) {
-      return String(plain.dropFirst(folder.count))
+    if plain.hasPrefix(directory), !home.hasPrefix(directory) {
+      return String(plain.dropFirst(directory.count))
     }
     return path == absolute && plain.hasPrefix(home) ? "~/\(plain.dropFirst(home.count))" : path
   }
@@ -51,7 +51,7 @@ package struct Checkout: Sendable {
   /// Appends the missing names of secrets to `.gitignore`, and those `files` that are in the directory.
   /// - Throws: `Failure` (`state`) if it cannot be written.
   package func ignoreSecrets(and files: [String] = []) throws {
-    let path: String = folder + ".gitignore"
+    let path: String = directory + ".gitignore"
     let present = String(
       decoding: FileManager.default.contents(atPath: path) ?? Data(),
       as: UTF8.self

@@ -28,7 +28,7 @@ package struct ConvertOperation: Sendable {
   /// - Throws: `Failure` if the source is invalid or a file exists already; nothing is written then.
   package func run(_ choices: Conversion.Choices) async throws -> (Conversion, errors: [Diagnostic])
   {
-    func folder(of path: String) -> String {
+    func directory(of path: String) -> String {
       URL(filePath: path).deletingLastPathComponent().standardized.path
     }
     var choices = choices
@@ -45,7 +45,7 @@ package struct ConvertOperation: Sendable {
       for name in names {
         let path = start + name
         if Self.isRegular(path), let text = try? Self.text(path) {
-          inputs.append(InputFile(path: path, text: text, pathInFolder: name))
+          inputs.append(InputFile(path: path, text: text, pathInDirectory: name))
         } else {
           unreadable.append(path)
         }
@@ -60,18 +60,18 @@ package struct ConvertOperation: Sendable {
       inputs.append(input)
       guard input.isKubesprayInventory else { continue }
       let start = source.lastIndex(of: "/").map { String(source[...$0]) } ?? ""
-      for inner in InputFile.variableFolders {
+      for inner in InputFile.variableDirectories {
         let names = try Self.names(in: start + inner) ?? []
         read(names.map { "\(inner)/\($0)" }, in: start)
       }
     }
     inputs = try await InventoryListing.listed(inputs)
-    if let first = inputs.first?.path { choices.folder = way(to: first) }
+    if let first = inputs.first?.path { choices.directory = way(to: first) }
     let conversion = try Conversion(inputs, unreadable: unreadable, choices: choices)
     let files: [(path: String, bytes: [UInt8], mode: FileMode)] =
       conversion.files.map { name, text in
         let mode: FileMode = conversion.privateFiles.contains(name) ? 0o600 : 0o644
-        return ("\(folder(of: file))/\(name)", Array(text.utf8), mode)
+        return ("\(directory(of: file))/\(name)", Array(text.utf8), mode)
       }
       + [(file, Array(conversion.text.utf8), 0o644)]
     guard conversion.files[URL(filePath: file).lastPathComponent] == nil else {
@@ -133,7 +133,7 @@ package struct ConvertOperation: Sendable {
 
   /// Returns the paths in a directory that are not hidden, outer ones first; nil if the path is not
   /// a directory.
-  private static func names(in folder: String) throws -> [String]? {
+  private static func names(in directory: String) throws -> [String]? {
     func entries(_ path: String) -> [String]? {
       // The final dot fails for everything but a directory, or a link to one.
       guard FileManager.default.fileExists(atPath: path + "/.") else { return nil }
@@ -141,12 +141,12 @@ package struct ConvertOperation: Sendable {
         !$0.hasPrefix(".")
       }.sorted()
     }
-    guard var rest = entries(folder) else { return nil }
+    guard var rest = entries(directory) else { return nil }
     var names: [String] = []
     for _ in 0...mostFiles {
       guard !rest.isEmpty else { return names }
       let name = rest.removeFirst()
-      if let inner = entries("\(folder)/\(name)") {
+      if let inner = entries("\(directory)/\(name)") {
         rest += inner.map { "\(name)/\($0)" }
       } else {
         names.append(name)
@@ -154,7 +154,7 @@ package struct ConvertOperation: Sendable {
     }
     throw Failure(
       .invalidInput,
-      "\(folder) has more than \(mostFiles) files",
+      "\(directory) has more than \(mostFiles) files",
       remedy: "name the directory of one cluster, or each file with its own --from"
     )
   }

@@ -47,10 +47,10 @@ enum InventoryListing {
     let inventories = files.indices.filter { files[$0].isKubesprayInventory }
     guard let first = inventories.first else { return files }
     for index in inventories { try HostRanges.check(files[index]) }
-    let folder = try PrivateDirectory()
-    defer { withExtendedLifetime(folder) {} }
+    let directory = try PrivateDirectory()
+    defer { withExtendedLifetime(directory) {} }
     func write(_ text: String, _ name: String) throws -> String {
-      let file = URL(filePath: "\(folder.path)/\(name)")
+      let file = URL(filePath: "\(directory.path)/\(name)")
       try FileManager.default.createDirectory(
         at: file.deletingLastPathComponent(),
         withIntermediateDirectories: true
@@ -59,7 +59,7 @@ enum InventoryListing {
       return file.path
     }
     for file in files where file.hasPlainVariables {
-      if let name = file.pathInFolder { _ = try write(file.text, "copy/\(name)") }
+      if let name = file.pathInDirectory { _ = try write(file.text, "copy/\(name)") }
     }
     let added = try write(groups, "groups.yml")
     var result = files
@@ -67,7 +67,7 @@ enum InventoryListing {
       let path = files[index].path
       let copy = try write(files[index].text, "copy/\(URL(filePath: path).lastPathComponent)")
       let words = ["ansible-inventory", "--list", "-i", copy, "-i", added]
-      let command = LocalCommand(words, environment: environment, folder: folder.path)
+      let command = LocalCommand(words, environment: environment, directory: directory.path)
       result[index].text = try await output(of: command, for: path, among: files)
     }
     guard result.contains(where: { $0.listsKubesprayHosts }) else {
@@ -136,7 +136,7 @@ enum InventoryListing {
       }
       // Ansible's message quotes the lines of the file, with their passwords.
       let named = files.last { file in
-        file.hasPlainVariables && outcome.error.contains("/copy/\(file.pathInFolder ?? "")")
+        file.hasPlainVariables && outcome.error.contains("/copy/\(file.pathInDirectory ?? "")")
       }
       let place = named.map { " at \($0.path)" } ?? ""
       throw Failure(

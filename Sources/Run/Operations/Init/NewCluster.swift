@@ -80,10 +80,10 @@ package struct NewCluster: Sendable {
       notes.append("outside that network, use `kubectl --server \(server)`")
     }
     let unable = zip(spec.hosts, hosts).compactMap { host, found in
-      PolicyEnforcement.obstacle(on: host, facts: found.facts).map { "\(host.name): \($0)" }
+      PolicyEnforcement.blocker(on: host, facts: found.facts).map { "\(host.name): \($0)" }
     }
-    if let obstacle = spec.policyObstacle ?? unable.first {
-      notes.append("NetworkPolicy objects will have no effect (\(obstacle))")
+    if let blocker = spec.policyBlocker ?? unable.first {
+      notes.append("NetworkPolicy objects will have no effect (\(blocker))")
     } else {
       spec.network.policy = .kubeRouter
     }
@@ -143,7 +143,7 @@ package struct NewCluster: Sendable {
       ]
     }
     var notes: [String] = []
-    let obstacle = PodNetworkObstacle(cluster: spec, facts: facts)
+    let blocker = PodNetworkBlocker(cluster: spec, facts: facts)
     // The loopback addresses of a fabric often look public.
     if !facts.values.contains(where: \.isEOS),
       let exposed = spec.hosts.first(where: { PrivateNetwork.isPublic($0.nodeIP) })
@@ -161,17 +161,17 @@ package struct NewCluster: Sendable {
           + "\(first), and write this file again before the first `up`"
       )
     }
-    if let obstacle {
-      spec.network.cni = obstacle.workaround(in: spec.network)
+    if let blocker {
+      spec.network.cni = blocker.workaround(in: spec.network)
       notes.append(
-        "the pod network is \(spec.network.cni.rawValue), because \(reason(of: obstacle))"
+        "the pod network is \(spec.network.cni.rawValue), because \(reason(of: blocker))"
       )
     }
     return notes
   }
 
-  private static func reason(of obstacle: PodNetworkObstacle) -> String {
-    switch obstacle {
+  private static func reason(of blocker: PodNetworkBlocker) -> String {
+    switch blocker {
     case .cloud(let cloud): "\(cloud.rawValue) usually drops packets with the addresses of pods"
     case .subnets(let hosts): "\(hosts.joined(separator: " and ")) are in different subnets"
     case .switches: "EOS does not route to the Linux bridge of a switch's pods"

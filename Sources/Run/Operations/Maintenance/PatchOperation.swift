@@ -73,8 +73,8 @@ package struct PatchOperation: Sendable {
     guard release != nil || hosts.contains(where: { $0.rebootReasons != nil }) else { return }
     let unfinished: [String] =
       try session.unfinishedOperations().isEmpty ? [] : ["a run is unfinished"]
-    if let obstacle = Self.fault(in: findings) ?? unfinished.first {
-      throw Failure(.state, "patches and reboots wait for a healthy cluster", why: obstacle)
+    if let blocker = Self.fault(in: findings) ?? unfinished.first {
+      throw Failure(.state, "patches and reboots wait for a healthy cluster", why: blocker)
     }
     try await guarded {
       try await requireNoDrift()
@@ -167,7 +167,7 @@ package struct PatchOperation: Sendable {
   }
 
   private func reboot() async throws {
-    let left: LeftOut = try await RebootOperation(
+    let left: RunLeftovers = try await RebootOperation(
       session,
       RebootRequest(isIfNeeded: true),
       timeout: timeout

@@ -52,7 +52,7 @@ struct PoolState: Sendable {
         }
       }
     }
-    let answers: [PoolPolicy.Answer] = try await Self.ask(
+    let answers: [PoolPolicy.Response] = try await Self.ask(
       machines,
       in: cluster,
       pki: clients.pki,
@@ -83,7 +83,7 @@ struct PoolState: Sendable {
     in cluster: ClusterSpec,
     pki: PKIBundle?,
     _ connect: PoolOperation.Connect
-  ) async throws -> [PoolPolicy.Answer] {
+  ) async throws -> [PoolPolicy.Response] {
     // Names can repeat, so each login gets its index.
     let logins: [HostSpec] = machines.enumerated().compactMap { index, machine in
       var host: HostSpec? = cluster.openGroup(machine.group).map {

@@ -28,10 +28,10 @@ package struct RecoverOperation: Sendable {
   /// Returns what is left for the user to do, and what is left over; nil, without a change, unless the user `agrees`.
   /// - Throws: `Failure` or `Failures`; running it again continues.
   package func run(agrees: (RecoveryPlan) async throws -> Bool) async throws -> (
-    advice: String, leftOut: LeftOut
+    advice: String, leftOut: RunLeftovers
   )? {
     // No plan has more than credentials and this command, so none needs another confirmation.
-    var agreement: Agreement = .procedure
+    var agreement: ApprovedChanges = .procedure
     if let command = session.cluster.upgrade.between.command { agreement.add(command: command) }
     var steps = RotationSteps(session, timeout: timeout, agreement: agreement) { _ in false }
     try RotationSteps.requireOwnKeys(of: session.cluster)
@@ -41,7 +41,7 @@ package struct RecoverOperation: Sendable {
       steps.absent = Set(observedState.skipped.keys)
       let surviving =
         phase == .lockedOut
-        ? try SurvivingCluster(observedState, files, hasExpired: store.hasExpired) : nil
+        ? try RecoveredCluster(observedState, files, hasExpired: store.hasExpired) : nil
       let plan: RecoveryPlan =
         surviving?.plan
         ?? RecoveryPlan(cluster: session.cluster, phase: phase, absent: steps.absent.sorted())
@@ -56,10 +56,10 @@ package struct RecoverOperation: Sendable {
       }
       let ready: Replicas? = try await steps.readyPods()
       try await rotate(&steps)
-      try await steps.withdrawFormerAuthorities()
+      try await steps.withdrawPreviousAuthorities()
       try await steps.saveEtcd()
       try state.update { $0.recovery = nil }
-      return (plan.advice, LeftOut(leftovers: try await steps.leftovers(since: ready)))
+      return (plan.advice, RunLeftovers(leftovers: try await steps.leftovers(since: ready)))
     }
   }
 
@@ -82,7 +82,7 @@ package struct RecoverOperation: Sendable {
     )
   }
 
-  private func takeOver(_ surviving: SurvivingCluster, _ observedState: ObservedState) async throws
+  private func takeOver(_ surviving: RecoveredCluster, _ observedState: ObservedState) async throws
   {
     try session.createState()
     // This comes first, because it keeps other commands from using incomplete keys.
@@ -98,7 +98,7 @@ package struct RecoverOperation: Sendable {
     try await saveEtcd(onAnyOf: order.healthyMembers, observedState)
     do {
       try await applier.run(order.steps)
-      try await applier.gate.until("the API accepts your credentials", host: nil) {
+      try await applier.healthCheck.until("the API accepts your credentials", host: nil) {
         try state.record(podSubnets: try await observer.nodes(found).podSubnets)
         return nil
       }

@@ -18,7 +18,7 @@ package struct RecoveryPlan: Sendable {
   var droppedNames: [String] = []
   var endsSharing: Bool = false
 
-  private static let course: [(phase: RecoveryPhase, text: String)] = [
+  private static let outline: [(phase: RecoveryPhase, text: String)] = [
     (.lockedOut, "Store the token signing and encryption keys here, and create new CAs."),
     (.lockedOut, "Save an etcd snapshot, if its hosts keep snapshots."),
     (.lockedOut, "Restart etcd and the API servers in turn, so that they accept your credentials."),
@@ -30,7 +30,7 @@ package struct RecoveryPlan: Sendable {
   ]
 
   package var text: String {
-    let steps: [String] = Self.course.enumerated().drop { $1.phase != phase }
+    let steps: [String] = Self.outline.enumerated().drop { $1.phase != phase }
       .map { "  \($0 + 1). \($1.text)" }
     let source: String =
       phase == .lockedOut

@@ -17,31 +17,32 @@ import Foundation
 package struct RestoreInput: Sendable {
   let source: RestoreSource
   /// The directory of an unpacked backup.
-  private let folder: String?
+  private let directory: String?
   /// Whether the data and the keys come from one file, and so from one cluster.
   private(set) var cameWithKeys: Bool = false
 
   /// The data of the member on `host`, or a snapshot in a file there.
   package init(host: String, snapshot: String?) {
     source = snapshot.map { .snapshot(host: host, path: $0) } ?? .member(host: host)
-    folder = nil
+    directory = nil
   }
 
   /// - Throws: `Failure` (`invalidInput`) if its snapshot is not whole.
-  package init(backup file: String, unpackedIn folder: String, kind: RestoreFiles.Kind = .backup)
+  package init(backup file: String, unpackedIn directory: String, kind: RestoreFiles.Kind = .backup)
     throws
   {
-    guard let digest = try EtcdSnapshotFile("\(folder)/\(ClusterBackup.database)").digest() else {
+    guard let digest = try EtcdSnapshotFile("\(directory)/\(ClusterBackup.database)").digest()
+    else {
       throw Failure(.invalidInput, "the snapshot in the backup is damaged", remedy: "use another")
     }
-    (source, self.folder) = (.backup(file: file, data: digest), folder)
+    (source, self.directory) = (.backup(file: file, data: digest), directory)
     cameWithKeys = kind == .backup
   }
 
-  private var copy: StateDirectory? { folder.map { StateDirectory(unpackedIn: $0) } }
+  private var copy: StateDirectory? { directory.map { StateDirectory(unpackedIn: $0) } }
 
   func upload() throws -> (file: String, size: Int)? {
-    guard let file = folder.map({ "\($0)/\(ClusterBackup.database)" }) else { return nil }
+    guard let file = directory.map({ "\($0)/\(ClusterBackup.database)" }) else { return nil }
     let size: UInt? = try FileManager.default.attributesOfItem(atPath: file)[.size] as? UInt
     return (file, Int(size ?? 0))
   }
@@ -64,7 +65,7 @@ package struct RestoreInput: Sendable {
   }
 
   /// - Throws: `Failure` (`state`) if the backup is from another cluster.
-  func heldKeys(_ stateReader: StateReader) throws -> HeldKeys {
+  func heldKeys(_ stateReader: StateReader) throws -> AvailableKeys {
     if let keys = try stateReader.store.heldKeys(withBackup: copy?.path) { return keys }
     throw Failure(
       .state,

@@ -70,7 +70,7 @@ package struct RestoreOperation: Sendable {
     var failures: [Failure] = Failures(in: error).failures
     if let unfinished, let kind = failures.first?.kind, !Task.isCancelled {
       if unfinished.phase == .serving,
-        let hooks = try? await session.stateReader.recordedControlPlane().clients.restoreObstacle(
+        let hooks = try? await session.stateReader.recordedControlPlane().clients.restoreBlocker(
           kind
         )
       {
@@ -108,7 +108,7 @@ package struct RestoreOperation: Sendable {
       throw error
     }
     await session.events(.note("the data is restored"))
-    var agreement: Agreement = .procedure
+    var agreement: ApprovedChanges = .procedure
     agreement.add(proposal.plan)
     return try await finish(record, Approval(of: agreement, agrees: agrees), verifies: verifies)
   }
@@ -117,7 +117,7 @@ package struct RestoreOperation: Sendable {
   private func propose(isDryRun: Bool, _ agrees: ApplyOperation.Consent) async throws -> Proposal? {
     _ = try input.source.seed(in: session.cluster)
     let stateReader: StateReader = try input.stateReader(in: session)
-    let keys: HeldKeys = try input.heldKeys(stateReader)
+    let keys: AvailableKeys = try input.heldKeys(stateReader)
     let observer = RestoreObserver(stateReader)
     if unfinished?.phase != .stopped { try await observer.checkFiles() }
     let (found, begun, earlier) = try await observer.observe(input.source, mayContinue: mayContinue)
@@ -131,13 +131,13 @@ package struct RestoreOperation: Sendable {
       try await Applier(found, stateReader, timeout: timeout).run(observedState.delivery)
       await session.events(.phase("validate the data on \(record.seed)"))
       let data: DataReport =
-        if let earlier { earlier } else { try await prover.prove(upload: input.upload()) }
+        if let earlier { earlier } else { try await prover.validate(upload: input.upload()) }
       if case .snapshot = input.source { record.snapshotRevision = data.revision }
       let last: RestoreRecord? = mayContinue ? try session.state.read().lastRestore : nil
       let repeated: Failure? = last?.refusalToRepeat(from: input.source, with: data)
       // A dry run tests the data, which is useful after its restore too.
       if let repeated, !isDryRun { throw repeated }
-      let proof = RestoreValidation(
+      let validation = RestoreValidation(
         of: input.source,
         data: data,
         keys: keys,
@@ -146,7 +146,12 @@ package struct RestoreOperation: Sendable {
         installed: try await observer.installedRelease(found),
         present: present
       )
-      var plan: ClusterPlan = try Planner.plan(observedState, restoring: record, proof, at: .now())
+      var plan: ClusterPlan = try Planner.plan(
+        observedState,
+        restoring: record,
+        validation,
+        at: .now()
+      )
       if let repeated {
         plan.warnings.append(
           """
@@ -156,7 +161,7 @@ package struct RestoreOperation: Sendable {
         )
       }
       plan.warnings += session.addresses.warnings
-      plan.warnings += session.stateReader.former.members.map {
+      plan.warnings += session.stateReader.previous.members.map {
         "\($0.spec.name) is not in the spec, so the restore does not stop it: keep it off, or wipe it"
       }
       if try await agrees(plan) {
@@ -206,7 +211,7 @@ package struct RestoreOperation: Sendable {
           .note("the data is restored, and the restore of \(record.stamp) is complete")
         )
       }
-      await session.events(.note("members that had data keep it in \(record.formerData)"))
+      await session.events(.note("members that had data keep it in \(record.previousData)"))
       return .applied(plan, checks: checks, left)
     }
   }

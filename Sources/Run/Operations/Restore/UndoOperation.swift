@@ -33,7 +33,7 @@ package struct UndoOperation: Sendable {
         await session.events(.note("warning: \(host) does not answer: run `kubewright up` later"))
       }
       guard record.hadAPI else { return }
-      try await applier.gate.until("the API serves the previous data", host: nil) {
+      try await applier.healthCheck.until("the API serves the previous data", host: nil) {
         try await found.clients.withAnyAPI { _ in nil }
       }
       await session.events(
@@ -49,12 +49,12 @@ package struct UndoOperation: Sendable {
   private func stoppedRestore() throws -> RestoreRecord {
     let record: RestoreRecord? = try session.state.read().unfinishedRestore
     guard let record, record.phase == .stopped else {
-      let folder: String = record?.formerData ?? "/var/lib/etcd/replaced-DATE"
+      let directory: String = record?.previousData ?? "/var/lib/etcd/replaced-DATE"
       throw Failure(
         .state,
         "this state directory has no restore that can be undone",
         remedy: "to go back to the data from before a restore, run `kubewright restore --from "
-          + "HOST --snapshot \(folder)/snap/db`"
+          + "HOST --snapshot \(directory)/snap/db`"
       )
     }
     guard session.fleet[record.seed] == nil else { return record }

@@ -17,16 +17,16 @@ package actor Approval {
     remedy: Remedy("correct the spec, then \(.runAgain)")
   )
 
-  private var agreement: Agreement
+  private var agreement: ApprovedChanges
   /// The files from which the agreed plans were made; each plan reads them again.
-  private var files: NamedContents?
+  private var files: ReferencedFiles?
   private let source: Source
   private let allowsLosses: Bool
   let agrees: ApplyOperation.Consent
 
   /// `agrees` shows a plan and asks; the user has given `agreement` before.
   package init(
-    of agreement: Agreement = .nothing,
+    of agreement: ApprovedChanges = .nothing,
     allowsLosses: Bool = true,
     agrees: @escaping ApplyOperation.Consent
   ) {
@@ -56,14 +56,14 @@ package actor Approval {
   var naming: MemberNaming { if case .file = source { .content } else { .archive } }
 
   /// Notes the files before the first plan reads them; an edit after that is new.
-  func begin(with present: NamedContents?) { files = files ?? present }
+  func begin(with present: ReferencedFiles?) { files = files ?? present }
 
   /// Returns whether `plan` may run after the plans `earlier`.
   /// - Throws: `Failure` (`state`) for a loss that is not allowed, for anything that a saved plan
   ///   lacks, and if the user declines after the run has begun.
   func allows(
     _ plan: ClusterPlan,
-    from present: NamedContents? = nil,
+    from present: ReferencedFiles? = nil,
     after earlier: [ClusterPlan],
     events: EventSink
   ) async throws

@@ -46,7 +46,7 @@ struct GitCheckout: Sendable {
     let command: LocalCommand = LocalCommand(
       ["git"] + words,
       environment: ["GIT_NO_LAZY_FETCH": "1", "GIT_OPTIONAL_LOCKS": "0"],
-      folder: directory
+      directory: directory
     )
     guard let outcome = try? await command.outcome(), outcome.exitCode == 0 else { return nil }
     return outcome.output

@@ -7,16 +7,16 @@ import Values
 
 /// A saved plan that is known to be for the spec and the files of a session.
 package struct ReviewedPlan: Sendable {
-  let agreement: Agreement
+  let agreement: ApprovedChanges
   private let file: String
-  let contents: NamedContents
+  let contents: ReferencedFiles
 
   /// Reads no host.
   /// - Throws: `Failure` (`state`) if `plan`, which `file` holds, was made from other input.
   package init(_ plan: SavedPlan, from file: String, for session: ClusterSession) async throws {
     let cluster = session.cluster
     self.file = file
-    contents = try await NamedContents(of: session.cluster)
+    contents = try await ReferencedFiles(of: session.cluster)
     let record: StateRecord = try session.state.read()
     let continues: Bool = record.unfinishedRun != nil && record.agreedSpec == session.specText
     agreement = continues ? plan.continuedAgreement : plan.agreement

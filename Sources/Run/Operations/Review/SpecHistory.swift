@@ -34,9 +34,9 @@ struct SpecHistory {
       }
       let now: SnapshotSpec = session.cluster.etcd.snapshots
       if now.copiesState || now.copy != before?.etcd.snapshots.copy { record.triesCopy = true }
-      if let former = record.agreedSpec, former != text {
+      if let previous = record.agreedSpec, previous != text {
         let hosts = before?.hosts.map(\.name) ?? []
-        record.replacedSpecs = ReplacedSpec(former, hosts: hosts)
+        record.replacedSpecs = ReplacedSpec(previous, hosts: hosts)
           .added(to: record.replacedSpecs ?? [], by: current)
       }
       if session.cluster.maintenance.patches == nil { record.patching = nil }
@@ -45,7 +45,7 @@ struct SpecHistory {
     }
   }
 
-  private var checkout: GitCheckout? { GitCheckout(containing: session.state.specFolder) }
+  private var checkout: GitCheckout? { GitCheckout(containing: session.state.specDirectory) }
 
   /// Returns `plan`, with a warning if the checkout lacks the commit that was applied last.
   ///
@@ -65,7 +65,7 @@ struct SpecHistory {
   }
 
   /// Records the files and the commit of a plan that begins to run.
-  func record(_ files: NamedContents) async throws {
+  func record(_ files: ReferencedFiles) async throws {
     if let commit = await checkout?.head(), try session.state.read().appliedCommit != commit {
       try session.state.update { $0.appliedCommit = commit }
     }

@@ -60,7 +60,7 @@ extension ClusterSession {
     throw Failure(
       .invalidInput,
       "the cluster has no record of a host '\(TerminalText.escape(name))'",
-      why: "it knows \(ShortList.of(known))",
+      why: "it knows \(NameList.of(known))",
       remedy: "correct the name; or run `kubewright revoke --operator`, which replaces all keys"
     )
   }

@@ -139,7 +139,7 @@ struct Revocation: Sendable {
       "Everybody needs a new kubeconfig afterwards.",
       record.hosts.isEmpty
         ? nil
-        : "Never contacts \(ShortList.of(record.hosts)). Pods there are deleted without a drain, and "
+        : "Never contacts \(NameList.of(record.hosts)). Pods there are deleted without a drain, and "
           + "their local volumes are lost.",
       cluster.pki.userAuthorities.map {
         "Needs new CAs in \($0), such as ca.next.crt, whose keys the holder has never had."
@@ -156,7 +156,7 @@ struct Revocation: Sendable {
 
   var manualSteps: [String] {
     let (isServer, isOperator): (Bool, Bool) = (record.replacesAllKeys, record.includesOperator)
-    let hosts: String = ShortList.of(record.hosts)
+    let hosts: String = NameList.of(record.hosts)
     let lines: [(applies: Bool, text: String)] = [
       (
         isOperator,

@@ -207,7 +207,7 @@ package struct RotationOperation: Sendable {
         returning
       ),
     ]
-    return lists.filter { !$0.names.isEmpty }.map { "\($0.text): \(ShortList.of($0.names))" }
+    return lists.filter { !$0.names.isEmpty }.map { "\($0.text): \(NameList.of($0.names))" }
   }
 
   private func take(
@@ -249,7 +249,7 @@ package struct RotationOperation: Sendable {
         isRepair: isRepair,
         without: purpose == .newTokens ? last.skippedHosts : []
       )
-    case .withdrawAuthorities: try await steps.withdrawFormerAuthorities()
+    case .withdrawAuthorities: try await steps.withdrawPreviousAuthorities()
     case .saveEtcd: try await steps.saveEtcd()
     case .record(let revocation?):
       try session.state.record(revocation: revocation)

@@ -80,7 +80,7 @@ enum RotationStep: Sendable, Equatable {
     case .reissue(let leaves):
       (
         .replacesCredentials,
-        "issue these certificates again: \(ShortList.of(leaves.map(\.description)))"
+        "issue these certificates again: \(NameList.of(leaves.map(\.description)))"
       )
     case .rollOut(.check): (.reads, "check that the hosts are healthy")
     case .rollOut(.afterAsking):
@@ -94,8 +94,8 @@ enum RotationStep: Sendable, Equatable {
     case .record: (.listed, "")
     case .replaceSharedKey: (.replacesCredentials, "encrypt the shared state with a new passphrase")
     case .isolateNodes(let hosts):
-      (.evictsPods, "delete all pods of \(ShortList.of(hosts)), and keep new pods away")
-    case .deleteNodes(let hosts): (.listed, "delete the node of \(ShortList.of(hosts))")
+      (.evictsPods, "delete all pods of \(NameList.of(hosts)), and keep new pods away")
+    case .deleteNodes(let hosts): (.listed, "delete the node of \(NameList.of(hosts))")
     }
   }
 }
@@ -192,8 +192,8 @@ package struct RotationPlan: Sendable {
 
   /// The effects that need no further confirmation, because later steps can be planned only as the
   /// rotation proceeds.
-  var agreement: Agreement {
-    var agreement: Agreement = .procedure
+  var agreement: ApprovedChanges {
+    var agreement: ApprovedChanges = .procedure
     if let pending { agreement.add(pending) }
     if let command = cluster.upgrade.between.command { agreement.add(command: command) }
     return agreement
@@ -205,7 +205,7 @@ package struct RotationPlan: Sendable {
     guard let hosts = revocation?.record.hosts, !hosts.isEmpty else { return }
     throw Failure(
       .state,
-      "the cluster would lose the pods and local volumes of \(ShortList.of(hosts))",
+      "the cluster would lose the pods and local volumes of \(NameList.of(hosts))",
       remedy: "run the command without --no-destroy"
     )
   }

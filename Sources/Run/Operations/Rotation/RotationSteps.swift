@@ -27,7 +27,7 @@ struct RotationSteps: Sendable {
   init(
     _ session: ClusterSession,
     timeout: Duration,
-    agreement: Agreement = .procedure,
+    agreement: ApprovedChanges = .procedure,
     allowsLosses: Bool = true,
     agrees: @escaping ApplyOperation.Consent
   ) {
@@ -43,7 +43,7 @@ struct RotationSteps: Sendable {
 
   /// Checks that all servers answer.
   func requireServers() async throws {
-    let cluster: ClusterSpec = try withFormerServers()
+    let cluster: ClusterSpec = try withPreviousServers()
     let servers = cluster.hosts.filter { $0.roles != [.worker] }.map(\.name)
     let answers = try await session.stateReader.probe.each(servers)
     try requireNo(Outage(cluster, answers.failures().filter(\.value.isSilence)))
@@ -61,7 +61,7 @@ struct RotationSteps: Sendable {
   }
 
   /// A control plane that has lost its role while it was down returns with its API server.
-  private func withFormerServers() throws -> ClusterSpec {
+  private func withPreviousServers() throws -> ClusterSpec {
     let known: [KnownHost] = try session.state.knownHosts()
     let names: [String] = known.filter { $0.roles.contains(.controlPlane) }.map(\.name)
     var cluster: ClusterSpec = session.cluster
@@ -86,8 +86,8 @@ struct RotationSteps: Sendable {
     RevokedNodes(revoked, try await clients(), events: session.events)
   }
 
-  func withdrawFormerAuthorities() async throws {
-    try await clients().withdrawFormerAuthorities()
+  func withdrawPreviousAuthorities() async throws {
+    try await clients().withdrawPreviousAuthorities()
   }
 
   /// With this snapshot, a restore brings back no retired key and no previous token.
@@ -237,13 +237,13 @@ struct RotationSteps: Sendable {
       approval: kind == .afterAsking
         ? Approval(allowsLosses: allowsLosses, agrees: approval.agrees) : approval
     ).run()
-    let (plan, left): (ClusterPlan, LeftOut) =
+    let (plan, left): (ClusterPlan, RunLeftovers) =
       switch outcome {
       case .unchanged(let plan, _, let left), .applied(let plan, _, let left): (plan, left)
       case .declined: throw Approval.declined
       }
     guard kind != .renewal else { return outcome }
-    try requireNo(Outage(try withFormerServers(), left.failures))
+    try requireNo(Outage(try withPreviousServers(), left.failures))
     guard !left.hasObjects else {
       throw Failure(
         .step,

@@ -15,10 +15,10 @@ actor OperatorLock {
   /// The members of etcd and then the other control planes of the spec, each sorted.
   private let voters: [String]
   /// Also on previous control planes, where an operator with the previous spec looks for the lock.
-  private let holds: [String: HostHold]
+  private let holds: [String: HostLock]
   /// Asks the previous control planes, of which a dead one takes an SSH timeout.
   private var asking: Task<Void, Never>?
-  private var countsFormerHosts: Bool = false
+  private var countsPreviousHosts: Bool = false
   /// Why the run has lost the lock permanently.
   private var loss: (any Error)?
 
@@ -31,10 +31,10 @@ actor OperatorLock {
       known.roles.contains(.controlPlane)
         && !session.cluster.hosts.contains { $0.name != known.name && known.hasLogin(of: $0) }
     }
-    var holds: [String: HostHold] = [:]
+    var holds: [String: HostLock] = [:]
     for name in voters + known.map(\.name) {
-      holds[name] = (session.fleet[name] ?? session.stateReader.former[name]).map {
-        HostHold(session.stateReader.owned($0))
+      holds[name] = (session.fleet[name] ?? session.stateReader.previous[name]).map {
+        HostLock(session.stateReader.owned($0))
       }
     }
     self.session = session
@@ -52,7 +52,7 @@ actor OperatorLock {
   ) async throws -> Result {
     guard try session.state.shared() != nil else { return try await body() }
     let lock = try OperatorLock(session)
-    let (shared, silent) = (SharedState(session), SilentHosts())
+    let (shared, silent) = (SharedState(session), UnresponsiveHosts())
     let patience: Duration = session.minimumTimeout.limit(.seconds(120))
     let sharing = StateDirectory.Sharing(
       push: {
@@ -73,7 +73,7 @@ actor OperatorLock {
         if !(error is CancellationError) { try? await lock.pushIfHeld() }
         throw error
       }
-      if try await lock.hasNewState() { try await lock.awaitFormerHosts() }
+      if try await lock.hasNewState() { try await lock.awaitPreviousHosts() }
       try await lock.pushIfHeld()
       await lock.release()
       return result
@@ -90,20 +90,20 @@ actor OperatorLock {
   }
 
   private func begin(within patience: Duration, readsFirst: Bool) async throws {
-    countsFormerHosts = !readsFirst
+    countsPreviousHosts = !readsFirst
     _ = try await take(within: patience, attempts: 5)
-    guard readsFirst else { return await nameFormerHosts() }
+    guard readsFirst else { return await namePreviousHosts() }
     // Previous control planes get one attempt: a plan must not come from the time of another
     // operator's run.
-    let former: [HostHold] = holds.filter { !voters.contains($0.key) }.map(\.value)
+    let previous: [HostLock] = holds.filter { !voters.contains($0.key) }.map(\.value)
     asking = Task {
       await withTaskGroup(of: Void.self) { group in
-        for hold in former { group.addTask { await hold.take() } }
+        for hold in previous { group.addTask { await hold.take() } }
       }
     }
   }
 
-  private func awaitFormerHosts() async throws {
+  private func awaitPreviousHosts() async throws {
     guard let task = asking else { return }
     await withTaskCancellationHandler {
       await task.value
@@ -111,12 +111,12 @@ actor OperatorLock {
       task.cancel()
     }
     try Task.checkCancellation()
-    (asking, countsFormerHosts) = (nil, true)
+    (asking, countsPreviousHosts) = (nil, true)
     if let person = await tally().busy.values.max() { throw Self.failure(person) }
-    await nameFormerHosts()
+    await namePreviousHosts()
   }
 
-  private func nameFormerHosts() async {
+  private func namePreviousHosts() async {
     for name in await tally().versions.keys.sorted() where !voters.contains(name) {
       await session.events(.note("this run also locks the previous control plane \(name)"))
     }
@@ -126,7 +126,7 @@ actor OperatorLock {
   private func confirm(within patience: Duration, writes: Bool = true) async throws {
     if let loss { throw loss }
     do {
-      if writes { try await awaitFormerHosts() }
+      if writes { try await awaitPreviousHosts() }
       // The retries outlast a new run that has locked some of the hosts.
       guard let version = try await take(within: patience, attempts: 10) else { return }
       try await SharedState(session).settle()
@@ -199,7 +199,7 @@ actor OperatorLock {
 
   private func tally() async -> Tally {
     var found = Tally()
-    for (name, hold) in holds where countsFormerHosts || voters.contains(name) {
+    for (name, hold) in holds where countsPreviousHosts || voters.contains(name) {
       switch await hold.state {
       case .open: found.open.append(name)
       case .held(let version, _): found.versions[name] = version

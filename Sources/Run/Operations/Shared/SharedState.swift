@@ -44,11 +44,11 @@ package struct SharedState: Sendable {
     try await session.exclusively(createsState: false) { try await share(passphrase: passphrase) }
   }
 
-  /// Begins again after a restore from the shared state that is unpacked in `folder`.
+  /// Begins again after a restore from the shared state that is unpacked in `directory`.
   ///
   /// Other operators may have later versions of the lost cluster, which must count as older.
-  package func resume(from folder: String, passphrase: Sensitive) async throws {
-    let floor: Int = (Self.version(in: folder) ?? 0) + 10_000
+  package func resume(from directory: String, passphrase: Sensitive) async throws {
+    let floor: Int = (Self.version(in: directory) ?? 0) + 10_000
     try await session.exclusively(createsState: false) {
       try await share(passphrase: passphrase, above: floor)
     }
@@ -70,8 +70,8 @@ package struct SharedState: Sendable {
     }
     guard strangers.isEmpty else { throw Failures(strangers) }
     // After a reset, the hosts have none, but other operators still remember the last one.
-    let former = try await max(versions().values.max() ?? 0, state.sharedVersion())
-    guard try former == state.sharedVersion() || state.shared() != nil else {
+    let previous = try await max(versions().values.max() ?? 0, state.sharedVersion())
+    guard try previous == state.sharedVersion() || state.shared() != nil else {
       throw Failure(
         .state,
         "the state of \(session.cluster.name) is shared already",
@@ -79,9 +79,9 @@ package struct SharedState: Sendable {
       )
     }
     // Old keys must not replace those that somebody else has made since.
-    try state.requireNewest(former)
+    try state.requireNewest(previous)
     let key = try JSONEncoder().encode(EncryptedFile.Key(passphrase: passphrase))
-    let none = SharedRecord(version: max(former, floor), digest: Digest(of: ""), key: key)
+    let none = SharedRecord(version: max(previous, floor), digest: Digest(of: ""), key: key)
     try state.record(shared: none)
     try await push()
   }
@@ -106,10 +106,10 @@ package struct SharedState: Sendable {
 
   /// Stores a new version on the hosts, if anything has changed since the last one.
   /// - Throws: `Failure` (`state`) if somebody else has stored one since.
-  package func push() async throws { try await push(sparing: SilentHosts()) }
+  package func push() async throws { try await push(sparing: UnresponsiveHosts()) }
 
   /// Stores a new version, and contacts `silent` hosts only if no other one answers.
-  func push(sparing silent: SilentHosts) async throws {
+  func push(sparing silent: UnresponsiveHosts) async throws {
     try await state.confirmLock()
     try await settle()
     guard var record = try state.shared(), state.hasAuthorities else { return }
@@ -128,13 +128,13 @@ package struct SharedState: Sendable {
     guard newest <= record.version else { throw Self.conflict }
     let version = record.version + 1
     let key = try JSONDecoder().decode(EncryptedFile.Key.self, from: record.key)
-    let outcomes = try await SecretDirectory.with(beside: state) { folder in
-      let file = "\(folder)/state.age"
-      try Data("\(version)".utf8).write(to: URL(filePath: "\(folder)/\(Self.versionFile)"))
-      for warning in try SavedFiles.saveAgreed(of: state, in: folder) {
+    let outcomes = try await SecretDirectory.with(beside: state) { directory in
+      let file = "\(directory)/state.age"
+      try Data("\(version)".utf8).write(to: URL(filePath: "\(directory)/\(Self.versionFile)"))
+      for warning in try SavedFiles.saveAgreed(of: state, in: directory) {
         await session.events(.note("warning: \(warning)"))
       }
-      let archive = try await ClusterBackup.pack(state, and: Self.versionFile, in: folder)
+      let archive = try await ClusterBackup.pack(state, and: Self.versionFile, in: directory)
       try EncryptedFile(file).write(archive, key: key)
       let uploaded = Digest(of: try Data(contentsOf: URL(filePath: file)))
       record.sent = (record.sent ?? [:]).merging([uploaded.hex: digest]) { $1 }
@@ -205,8 +205,8 @@ package struct SharedState: Sendable {
   /// The file in a copy that says which version it is.
   private static let versionFile = "shared-version"
 
-  private static func version(in folder: String) -> Int? {
-    FileManager.default.contents(atPath: "\(folder)/\(versionFile)")
+  private static func version(in directory: String) -> Int? {
+    FileManager.default.contents(atPath: "\(directory)/\(versionFile)")
       .flatMap { Int(String(decoding: $0, as: UTF8.self)) }
   }
 
@@ -251,12 +251,12 @@ package struct SharedState: Sendable {
       )
     }
     let bytes = try await content(of: version, on: member)
-    try await SecretDirectory.with(beside: state) { folder in
-      let file = "\(folder)/state.age"
+    try await SecretDirectory.with(beside: state) { directory in
+      let file = "\(directory)/state.age"
       try bytes.write(to: URL(filePath: file))
       let key = try EncryptedFile(file).read(to: "\(file).tar.gz", passphrase: passphrase)
-      try await ClusterBackup.unpack("\(file).tar.gz", into: folder)
-      let copy = StateDirectory(unpackedIn: folder)
+      try await ClusterBackup.unpack("\(file).tar.gz", into: directory)
+      let copy = StateDirectory(unpackedIn: directory)
       let owner = try PKIStore(directory: state.pki).owner()
       guard try owner == nil || PKIStore(directory: copy.pki).owner() == owner else {
         throw Failure(
@@ -267,7 +267,7 @@ package struct SharedState: Sendable {
       }
       // Hosts cannot change what is in the file, but they can offer an old one. Early copies of
       // format 0 do not say their version.
-      let found: Int = Self.version(in: folder) ?? version
+      let found: Int = Self.version(in: directory) ?? version
       guard found == version, try version >= state.shared()?.version ?? 0 else {
         throw Failure(
           .state,
@@ -282,7 +282,7 @@ package struct SharedState: Sendable {
       }
       guard try await makeWay(for: copy, version) else { return }
       try state.install(copy)
-      try SavedFiles.keep(from: folder, in: state)
+      try SavedFiles.keep(from: directory, in: state)
       try state.record(
         shared: SharedRecord(
           version: version,

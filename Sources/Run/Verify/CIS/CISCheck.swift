@@ -36,20 +36,20 @@ package struct CISCheck: Sendable, Equatable, Encodable {
   }
 
   static let script: String = {
-    let calls: [String] = CISRule.all.map(\.program).distinct.map { program in
-      let flags: [String] = CISRule.all.filter { $0.program == program }.flatMap(\.flags)
-      return Shell.command(["program", program] + flags.distinct)
+    let calls: [String] = CISRule.all.map(\.component).distinct.map { component in
+      let flags: [String] = CISRule.all.filter { $0.component == component }.flatMap(\.flags)
+      return Shell.command(["program", component] + flags.distinct)
     }
     return ([Shell.library(PackageResources.cis_sh)] + calls + ["files\n"]).joined(separator: "\n")
   }()
 
   static func all(of cluster: ClusterSpec, _ found: [String: CISHost]) -> [Self] {
-    let programs: [(host: String, programs: [String])] = cluster.hosts.map {
-      ($0.name, cluster.services(on: $0).map(\.program))
+    let components: [(host: String, components: [String])] = cluster.hosts.map {
+      ($0.name, cluster.services(on: $0).map(\.binary))
     }
     return CISRule.all.flatMap { rule -> [Self] in
       var (checks, places): ([Self], [String: Int]) = ([], [:])
-      for (name, own) in programs where own.contains(rule.program) {
+      for (name, own) in components where own.contains(rule.component) {
         let check: Self = Self(rule, on: name, found[name])
         let key: String = check.seen
         if let place = places[key] {
@@ -65,9 +65,9 @@ package struct CISCheck: Sendable, Equatable, Encodable {
 
   private init(_ rule: CISRule, on name: String, _ host: CISHost?) {
     (id, description, fix, hosts) = (rule.number, rule.description, rule.fix, [name])
-    guard let host, host.running.contains(rule.program) else {
+    guard let host, host.running.contains(rule.component) else {
       (verdict, exception) = (.unknown, nil)
-      seen = host == nil ? "the host does not answer" : "\(rule.program) does not run"
+      seen = host == nil ? "the host does not answer" : "\(rule.component) does not run"
       return
     }
     let result: (passes: Bool, seen: String) = rule.apply(to: host)

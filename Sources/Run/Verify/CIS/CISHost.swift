@@ -49,25 +49,25 @@ struct CISHost: Sendable {
   }
 
   /// The values of a repeated flag add up if the flag is a list; otherwise the last value wins.
-  func flag(_ name: String, of program: String, isList: Bool) -> String? {
-    flags[program]?[name].flatMap { isList ? $0.joined(separator: ",") : $0.last }
+  func flag(_ name: String, of component: String, isList: Bool) -> String? {
+    flags[component]?[name].flatMap { isList ? $0.joined(separator: ",") : $0.last }
   }
 
   /// Returns a field such as `authorization.mode` as a flag would have it.
-  func field(_ path: String, of program: String) -> String? {
+  func field(_ path: String, of component: String) -> String? {
     let keys: [String] = path.split(separator: ".").map(String.init)
-    guard let value = keys.reduce(configurations[program], { $0?[$1] }), value != .null else {
+    guard let value = keys.reduce(configurations[component], { $0?[$1] }), value != .null else {
       return nil
     }
     return (value.array.isEmpty ? [value] : value.array).map { $0.string ?? $0.scalarText }
       .joined(separator: ",")
   }
 
-  func gate(_ name: String, of program: String) -> String? {
-    let gates: [Substring] = (flag("feature-gates", of: program, isList: true) ?? "").split(
+  func gate(_ name: String, of component: String) -> String? {
+    let gates: [Substring] = (flag("feature-gates", of: component, isList: true) ?? "").split(
       separator: ","
     )
     return gates.last { $0.hasPrefix("\(name)=") }.map { String($0.dropFirst(name.count + 1)) }
-      ?? field("featureGates.\(name)", of: program)
+      ?? field("featureGates.\(name)", of: component)
   }
 }

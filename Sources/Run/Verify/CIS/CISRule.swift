@@ -4,7 +4,7 @@ import Values
 
 /// One row of `cis.txt`, which describes its columns.
 struct CISRule: Sendable {
-  let program: String
+  let component: String
   let number: String
   let description: String
   let fix: String
@@ -22,27 +22,29 @@ struct CISRule: Sendable {
 
   /// In the order of their numbers.
   static let all: [Self] = {
-    var (rules, program): ([Self], String) = ([], "")
+    var (rules, component): ([Self], String) = ([], "")
     for line in String(decoding: PackageResources.cis_txt, as: UTF8.self).split(separator: "\n")
     where !line.hasPrefix("#") {
       if line.hasPrefix("  ") {
-        rules.append(Self(line.dropFirst(2).split(separator: " | ").map(String.init), of: program))
+        rules.append(
+          Self(line.dropFirst(2).split(separator: " | ").map(String.init), of: component)
+        )
       } else {
-        program = String(line)
+        component = String(line)
       }
     }
     func parts(_ rule: Self) -> [Int] { rule.number.split(separator: ".").compactMap { Int($0) } }
     return rules.sorted { parts($0).lexicographicallyPrecedes(parts($1)) }
   }()
 
-  private init(_ columns: [String], of program: String) {
-    (self.program, number, description) = (program, columns[0], columns[1])
+  private init(_ columns: [String], of component: String) {
+    (self.component, number, description) = (component, columns[0], columns[1])
     subjects = columns[2].split(separator: " ").map(String.init)
     let words: [Substring] = columns[3].split(separator: " ").filter { $0 != "?" }
     (passesUnset, test) = (columns[3].hasPrefix("?"), String(words[0]))
     operands = words.dropFirst().flatMap { $0.split(separator: ",") }.map(String.init)
     let (section, names): (String, [Substring]) = (
-      Self.sections[program] ?? "", subjects[0].split(separator: "/")
+      Self.sections[component] ?? "", subjects[0].split(separator: "/")
     )
     fix =
       switch columns[4] {
@@ -80,7 +82,7 @@ struct CISRule: Sendable {
     let parts: [String] = subject.split { $0 == ":" || $0 == "/" }.map(String.init)
     switch parts[0] {
     case "provider": return setting("provider", host.provider)
-    case "gate": return setting(parts[1], host.gate(parts[1], of: program))
+    case "gate": return setting(parts[1], host.gate(parts[1], of: component))
     case "mode", "owner":
       guard let paths = host.paths[parts[1]] else { return [(nil, "no such file")] }
       return paths.map { path in
@@ -89,9 +91,9 @@ struct CISRule: Sendable {
       }
     default:
       let isList: Bool = ["has", "lacks", "within"].contains(test)
-      let flag: String? = host.flag(parts[0], of: program, isList: isList)
+      let flag: String? = host.flag(parts[0], of: component, isList: isList)
       guard flag == nil, parts.count > 1 else { return setting("--\(parts[0])", flag) }
-      return setting(parts[1], host.field(parts[1], of: program))
+      return setting(parts[1], host.field(parts[1], of: component))
     }
   }
 

@@ -8,7 +8,7 @@ enum AddonDown: Rule {
 
   static func findings(in evidence: Evidence) -> [Finding] {
     (evidence.api.value?.addons ?? []).filter { $0.ready < max(1, $0.wanted) }.map { addon in
-      let own = Part.object(title: addon.name)
+      let own = Subsystem.object(title: addon.name)
       var finding = Finding(
         addon.ready == 0 && (addon.isOurs || addon.isCritical) ? .broken : .advice,
         own,
@@ -19,7 +19,7 @@ enum AddonDown: Rule {
           addon.problem?.remedy ?? (addon.isOurs ? nil : "`kubectl get events -A` shows the cause")
         ]
       )
-      if addon.wanted > 0 { finding.cause = addon.problem?.host.map(Part.pods) ?? .scheduling }
+      if addon.wanted > 0 { finding.cause = addon.problem?.host.map(Subsystem.pods) ?? .scheduling }
       return finding
     }
   }

@@ -8,20 +8,20 @@ enum ControllerIdle: Rule {
   static let name: String = "controller-idle"
 
   static func findings(in evidence: Evidence) -> [Finding] {
-    let cases: [(program: String, what: String, objects: [String]?)] = [
+    let cases: [(binary: String, what: String, objects: [String]?)] = [
       ("kube-controller-manager", "act on the Deployment", evidence.api.value?.ignoredDeployments),
       ("kube-scheduler", "schedule the pod", evidence.api.value?.ignoredPods),
     ]
-    return cases.compactMap { program, what, objects -> Finding? in
+    return cases.compactMap { binary, what, objects -> Finding? in
       guard let objects, !objects.isEmpty else { return nil }
       let servers: [String] = evidence.hosts(with: .controlPlane).map(\.name)
       return Finding(
         .broken,
-        .leader(program: program),
-        "\(program) does not \(what) \(objects.brief)",
+        .leader(binary: binary),
+        "\(binary) does not \(what) \(objects.brief)",
         repair: Remedies.up + ", which restores its files",
-        remedies: servers.map { "on \($0), run `systemctl restart \(program)`" }
-          + [Remedies.log(of: program, on: servers.count == 1 ? servers[0] : "HOST")]
+        remedies: servers.map { "on \($0), run `systemctl restart \(binary)`" }
+          + [Remedies.log(of: binary, on: servers.count == 1 ? servers[0] : "HOST")]
       )
     }
   }

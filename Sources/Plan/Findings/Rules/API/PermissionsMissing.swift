@@ -24,7 +24,7 @@ enum PermissionsMissing: Rule {
         evidence: missing.prefix(3).map {
           "\($0.user) may not \($0.verb) \($0.resource.drop { $0 != "/" }.dropFirst())"
         },
-        explains: [.scheduling] + LeaderMissing.programs.map { .leader(program: $0) },
+        explains: [.scheduling] + LeaderMissing.binaries.map { .leader(binary: $0) },
         repair: Remedies.up + ", which restores missing roles and bindings",
         remedies: [isBuiltIn ? restart : nil]
       )

@@ -7,12 +7,12 @@ enum ServerDown: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    let (program, unit) = ("kube-apiserver", "kube-apiserver.service")
-    let faults = host.serviceFaults(in: evidence.cluster) { $0 == program }
+    let (binary, unit) = ("kube-apiserver", "kube-apiserver.service")
+    let faults = host.serviceFaults(in: evidence.cluster) { $0 == binary }
     guard faults.isEmpty, let why = host.server.error else { return faults }
     var finding = Finding(
       .broken,
-      .service(program: program, host.name),
+      .service(binary: binary, host.name),
       "the API server is not ready",
       evidence: [why],
       log: unit,

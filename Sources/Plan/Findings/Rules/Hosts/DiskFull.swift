@@ -9,7 +9,7 @@ enum DiskFull: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    let pressure = Part.pressure(host.name, condition: "DiskPressure")
+    let pressure = Subsystem.pressure(host.name, condition: "DiskPressure")
     let evicts = host.node?.pressures["DiskPressure"] != nil
     let full: [Finding] = sample.disks.compactMap { disk in
       let free = min(disk.freePercent, disk.freeInodePercent)

@@ -10,7 +10,7 @@ enum HostConflicts: HostRule {
     -> [Finding]
   {
     host.conflicts.filter { $0.kind == .breaking || $0.kind == .doubt }.map { conflict in
-      let subject: Part = .machine(host.name, what: conflict.failure.what)
+      let subject: Subsystem = .machine(host.name, what: conflict.failure.what)
       return Finding(
         conflict.failure,
         about: subject,

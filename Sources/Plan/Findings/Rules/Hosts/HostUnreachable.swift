@@ -11,7 +11,7 @@ enum HostUnreachable: Rule {
     evidence.hosts.compactMap { host in
       guard let failure = host.fault else { return nil }
       let works = host.node?.isReady == true && !host.renewsLease
-      let subject = Part.machine(host.name, what: "login")
+      let subject = Subsystem.machine(host.name, what: "login")
       let isVital = evidence.api.error != nil && host.spec.roles.contains(.controlPlane)
       let members = evidence.hosts(with: .etcd)
       let isMinorityLeft =

@@ -13,13 +13,13 @@ enum InputChanged: HostRule {
   {
     let services: [Finding] = evidence.cluster.services(on: host.spec).compactMap { service in
       let edited: [String] = sample.drift.editedInputs[service.unit] ?? []
-      let program: String? = sample.drift.replacedPrograms[service.unit]
-      guard !edited.isEmpty || program != nil else { return nil }
+      let binary: String? = sample.drift.replacedBinaries[service.unit]
+      guard !edited.isEmpty || binary != nil else { return nil }
       return Finding(
         .advice,
-        .service(program: service.program, host.name),
-        "\(service.program) runs with files that have changed since its start",
-        evidence: edited + [program].compactMap(\.self),
+        .service(binary: service.binary, host.name),
+        "\(service.binary) runs with files that have changed since its start",
+        evidence: edited + [binary].compactMap(\.self),
         repair: edited.isEmpty ? nil : Remedies.up + ", which restores the files that it manages",
         remedies: ["to use them now, \(Remedies.restart(service.unit))"]
       )
@@ -31,12 +31,12 @@ enum InputChanged: HostRule {
     -> [Finding]
   {
     // Other pods with CoreDNS ask the cluster's DNS.
-    let former: [IPAddress] = used.filter {
+    let previous: [IPAddress] = used.filter {
       !$0.isLoopback && !cluster.network.serviceCIDR.contains($0)
     }.distinct
     let present: [IPAddress] = host.facts?.setup?.podResolvers ?? []
     guard cluster.addons.dns.type != DNSType.none, cluster.addons.dns.upstreams.isEmpty,
-      !former.isEmpty, !present.isEmpty, !present.contains(where: former.contains)
+      !previous.isEmpty, !present.isEmpty, !present.contains(where: previous.contains)
     else { return [] }
     return [
       Finding(
@@ -44,7 +44,7 @@ enum InputChanged: HostRule {
         .machine(host.name, what: "name servers"),
         "its DNS pod queries name servers that the host no longer has",
         evidence: [
-          "it asks \(former.map(\.description).brief)",
+          "it asks \(previous.map(\.description).brief)",
           "the host has \(present.map(\.description).brief)",
         ],
         remedies: ["run `kubectl rollout restart deployment/coredns -n kube-system`"]

@@ -5,9 +5,9 @@ import Spec
 extension HostEvidence {
   /// Returns a finding for each of the `chosen` services that is stopped, crashes or hangs.
   func serviceFaults(in cluster: ClusterSpec, of chosen: (String) -> Bool) -> [Finding] {
-    cluster.services(on: spec).filter { chosen($0.program) }.compactMap { service in
+    cluster.services(on: spec).filter { chosen($0.binary) }.compactMap { service in
       guard let unit = sample?.units[service.unit] else { return nil }
-      let (program, subject) = (service.program, Part.service(program: service.program, name))
+      let (binary, subject) = (service.binary, Subsystem.service(binary: service.binary, name))
       let (logs, restart) = (
         Remedies.log(of: service.unit, on: name), Remedies.restart(service.unit)
       )
@@ -18,14 +18,14 @@ extension HostEvidence {
         return Finding(
           .broken,
           subject,
-          "\(program) runs, but does not answer",
+          "\(binary) runs, but does not answer",
           remedies: [restart]
         )
       case ("active", .failing):
         return Finding(
           .broken,
           subject,
-          "\(program) fails its health check",
+          "\(binary) fails its health check",
           log: service.unit,
           remedies: [logs, restart]
         )
@@ -33,21 +33,21 @@ extension HostEvidence {
         return Finding(
           .broken,
           subject,
-          "\(program) waits for another unit",
+          "\(binary) waits for another unit",
           remedies: ["on the host, run `systemctl list-jobs`, and repair the unit that is running"]
         )
       case ("active", .crashing), ("activating", _), ("failed", _):
         return Finding(
           .broken,
           subject,
-          unit.reply == .waiting ? "\(program) hangs during startup" : "\(program) does not start",
+          unit.reply == .waiting ? "\(binary) hangs during startup" : "\(binary) does not start",
           log: service.unit,
           repair: repair,
           remedies: ["if it rejects a setting of the spec, correct that", logs]
         )
       case ("active", _): return nil
       default:
-        return Finding(.broken, subject, "\(program) is stopped", repair: repair, remedies: [logs])
+        return Finding(.broken, subject, "\(binary) is stopped", repair: repair, remedies: [logs])
       }
     }
   }

@@ -16,9 +16,9 @@ enum ServiceMissing: HostRule {
     return [
       Finding(
         .broken,
-        .service(program: first.program, host.name),
-        "lacks \(missing.map(\.program).joined(separator: ", "))",
-        explains: missing.map { .service(program: $0.program, host.name) },
+        .service(binary: first.binary, host.name),
+        "lacks \(missing.map(\.binary).joined(separator: ", "))",
+        explains: missing.map { .service(binary: $0.binary, host.name) },
         remedies: [Remedies.up],
         assuming: [Remedies.up: .upInstalls]
       )

@@ -15,7 +15,7 @@ enum ChecksFail: Rule {
     return [
       Finding(
         .broken,
-        host.map(Part.pods) ?? .object(title: name),
+        host.map(Subsystem.pods) ?? .object(title: name),
         "\(checks.count) of the checks at \(checks.time) failed\(common)",
         evidence: checks.examples,
         remedies: [

@@ -26,7 +26,8 @@ enum SystemPodDown: HostRule {
 
 extension HostEvidence {
   /// Returns nothing about a pod that has had less than two minutes to start, unless it fails.
-  fileprivate func podFaults(at now: Int, cause: Part, of chosen: (SystemPod) -> Bool) -> [Finding]
+  fileprivate func podFaults(at now: Int, cause: Subsystem, of chosen: (SystemPod) -> Bool)
+    -> [Finding]
   {
     guard let node, node.isReady || node.lacksNetwork, node.pressures.isEmpty else { return [] }
     return node.systemPods.filter(chosen).compactMap { pod -> Finding? in

@@ -7,7 +7,7 @@ enum TrafficFails: Rule {
   static let name: String = "traffic-fails"
 
   static func findings(in evidence: Evidence) -> [Finding] {
-    let failed: [TrafficProbe] = evidence.trials.filter { !$0.works }
+    let failed: [TrafficProbe] = evidence.probes.filter { !$0.works }
     // Services lead to the pods.
     let toPods: [TrafficProbe] = failed.filter { $0.host != nil }
     let chosen: [TrafficProbe] = toPods.isEmpty ? failed : toPods
@@ -18,7 +18,7 @@ enum TrafficFails: Rule {
     for target in chosen.map(\.target).distinct {
       let same: [TrafficProbe] = chosen.filter { $0.target == target }
       let host: String? = same.first?.host
-      func finding(_ subject: Part, _ what: String) -> Finding {
+      func finding(_ subject: Subsystem, _ what: String) -> Finding {
         Finding(
           .broken,
           subject,
@@ -31,8 +31,8 @@ enum TrafficFails: Rule {
           ]
         )
       }
-      if same.count * 2 > evidence.trials.count(where: { $0.target == target }) {
-        let subject: Part = host.map(Part.pods) ?? .object(title: target)
+      if same.count * 2 > evidence.probes.count(where: { $0.target == target }) {
+        let subject: Subsystem = host.map(Subsystem.pods) ?? .object(title: target)
         ofTargets.append(finding(subject, "\(target) does not answer \(same.map(\.source).brief)"))
       } else {
         let place: String = host.map { " on \($0)" } ?? ""

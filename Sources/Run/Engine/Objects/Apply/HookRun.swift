@@ -71,7 +71,7 @@ struct HookRun: Sendable {
           problem?.isLasting == true
           ? problem?.remedy
           : "run `kubewright up` again, which continues to wait, or raise --timeout"
-        for refused in await RefusedPods.all(in: hook.object.namespace ?? "default", api)
+        for refused in await RejectedPods.all(in: hook.object.namespace ?? "default", api)
         where refused.workload.identity == hook.object.identity {
           failure.why = refused.description(hiding: hook.object.secrets)
           failure.remedy = refused.remedy(among: [])

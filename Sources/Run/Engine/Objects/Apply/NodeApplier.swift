@@ -13,7 +13,7 @@ struct NodeApplier: Sendable {
   /// Patches the nodes, and deletes those of previous workers that are `listed`.
   func apply(_ listed: [ObjectChange], _ api: KubernetesAPI, events: EventSink) async throws {
     let nodes = try await patch(api, events: events)
-    for name in planner.former
+    for name in planner.previous
     where nodes[name] != nil && listed.contains(where: { $0.name == "node/\(name)" }) {
       try await api.revokeRights(of: name)
       try await api.delete("/api/v1/nodes/\(name)")

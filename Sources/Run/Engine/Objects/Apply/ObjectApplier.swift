@@ -12,14 +12,15 @@ struct ObjectApplier: Sendable {
   let reader: ObjectReader
 
   /// Runs a step of the plan; the health check's time limit is for each hook and rollout.
-  func run(_ step: ObjectStep, _ gate: HealthCheck, events: @escaping EventSink) async throws {
+  func run(_ step: ObjectStep, _ healthCheck: HealthCheck, events: @escaping EventSink) async throws
+  {
     try await reader.clients.withAnyAPI { api in
       try await ObjectRun(
         desired: reader.planned(api),
         isBlind: reader.isBlind,
-        timeout: gate.timeout,
+        timeout: healthCheck.timeout,
         skippedNodes: reader.spec.skippedNodes,
-        tolerated: gate.tolerated,
+        tolerated: healthCheck.tolerated,
         api: api,
         events: events
       ).run(step)

@@ -17,7 +17,7 @@ struct ComparisonReader: Sendable {
   /// Returns the lines of the plan by stage, what they leave out, and warnings about what they may lack.
   /// - Throws: `Failures` if the API server rejects an object that hosts need.
   func changes(of wanted: DesiredObjects) async throws -> (
-    lines: [Stage: [ObjectChange]], held: HeldObjects, warnings: [String]
+    lines: [Stage: [ObjectChange]], held: SkippedObjects, warnings: [String]
   ) {
     let found = try await comparison(of: wanted)
     var (desired, ready): (DesiredObjects, Int) = (wanted, wanted.readyCharts)
@@ -39,13 +39,13 @@ struct ComparisonReader: Sendable {
     return try await data.answering { try desired.addingHookLosses(to: lines, from: $0) }
   }
 
-  func held(in order: ChartOrder) async throws -> HeldObjects {
-    let live = try await HeldObjects.namespaces(of: order).concurrentMap(
+  func held(in order: ChartOrder) async throws -> SkippedObjects {
+    let live = try await SkippedObjects.namespaces(of: order).concurrentMap(
       limit: KubernetesAPI.requestLimit
     ) {
       try await api.get("/api/v1/namespaces/\($0)")
     }
-    return HeldObjects(order, live: live)
+    return SkippedObjects(order, live: live)
   }
 
   func comparison(of desired: DesiredObjects, prunes: Bool = true, only: Set<String>? = nil)
@@ -163,8 +163,8 @@ struct ComparisonReader: Sendable {
     return orphans
   }
 
-  private func addCharts(to orphans: inout Orphans, _ handover: Handover) async throws {
-    for release in Handover.releases(of: orphans.removals) {
+  private func addCharts(to orphans: inout Orphans, _ handover: OwnershipTransfer) async throws {
+    for release in OwnershipTransfer.releases(of: orphans.removals) {
       orphans.revisions[release] = try await lastRevision(of: release, handover)
     }
     for chart in handover.chartsWithHooks {
@@ -176,7 +176,9 @@ struct ComparisonReader: Sendable {
   }
 
   /// Returns when Helm last installed or upgraded a release, or tried to; nil if it does not matter.
-  private func lastRevision(of release: String, _ handover: Handover) async throws -> String? {
+  private func lastRevision(of release: String, _ handover: OwnershipTransfer) async throws
+    -> String?
+  {
     guard handover.namedSuccessor(of: release) == nil else { return nil }
     // The names come from annotations, which the API server does not validate.
     guard let names = release.wholeMatch(of: #/([a-z0-9-]+)/([a-z0-9.-]+)/#)?.output else {

@@ -24,10 +24,10 @@ extension ManifestFiles {
     let opened = try SpecFile(stored: stored, path: file, what: "manifest")
     guard opened.isEncrypted else { return written }
     let found = ManifestReader.read(text: try opened.text(), file: file)
-    let publicLines = PublicLines(of: written.objects.map(\.content))
+    let publicLines = NonSecretLines(of: written.objects.map(\.content))
     let objects = found.objects.map { object -> APIObject in
       var object = object
-      object.content = object.content.merging(PublicLines.mark)
+      object.content = object.content.merging(NonSecretLines.mark)
       object.publicLines = publicLines
       return object
     }

@@ -93,7 +93,7 @@ package enum ManifestFiles {
         remedy: "correct the path; paths are relative to the spec's directory"
       )
     }
-    guard kind == .folder else { return [path] }
+    guard kind == .directory else { return [path] }
     let names: [String]
     do {
       names = try FileManager.default.contentsOfDirectory(atPath: path)
@@ -104,10 +104,10 @@ package enum ManifestFiles {
         why: Failure.reason(of: error)
       )
     }
-    let folder = path.hasSuffix("/") ? String(path.dropLast()) : path
+    let directory = path.hasSuffix("/") ? String(path.dropLast()) : path
     return names.filter { name in suffixes.contains { name.hasSuffix($0) } && !name.hasPrefix(".") }
-      .sorted().map { "\(folder)/\($0)" }
-      .filter { PathKind(at: $0) != .folder }
+      .sorted().map { "\(directory)/\($0)" }
+      .filter { PathKind(at: $0) != .directory }
   }
 
   static func content(of file: String) throws(Failure) -> [UInt8] {

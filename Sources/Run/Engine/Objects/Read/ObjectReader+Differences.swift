@@ -11,7 +11,7 @@ import Values
 extension ObjectReader {
   struct Differences: Sendable {
     let releases: [Release]
-    let held: HeldObjects
+    let held: SkippedObjects
     let changes: [Stage: [ObjectChange]]
     let warnings: [String]
   }

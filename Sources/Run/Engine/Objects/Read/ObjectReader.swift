@@ -22,7 +22,7 @@ package struct ObjectReader: Sendable {
   let clients: ClusterClients
   /// The charts as they were rendered for the plan; no step renders them again.
   private var releases: [Release] = []
-  private(set) var held = HeldObjects()
+  private(set) var held = SkippedObjects()
   private var comparisonWarnings: [String] = []
   /// Whether the plan was made without the API.
   private(set) var isBlind = false
@@ -140,7 +140,7 @@ package struct ObjectReader: Sendable {
     }
     return comparisonWarnings + releases.flatMap(\.warnings)
       + DefaultStorage.warnings(wanted: classes, live: live ?? [])
-      + IdlePolicies.warnings(among: objects, in: cluster.network)
+      + UnenforcedPolicies.warnings(among: objects, in: cluster.network)
   }
 
   /// Returns the objects whose pods must run before the run is done, and the others.
@@ -180,7 +180,7 @@ package struct ObjectReader: Sendable {
     let namespaces = releases.map(\.spec.namespace).distinct
     let found = try? await clients.withAnyAPI { api in
       try await namespaces.concurrentMap(limit: KubernetesAPI.requestLimit) {
-        await RefusedPods.all(in: $0, api)
+        await RejectedPods.all(in: $0, api)
       }
     }
     for refused in (found ?? []).joined() {

@@ -15,13 +15,13 @@ struct StoredDataReader {
   /// Calls the pure function `decide` until it has no more questions.
   mutating func answering<Value>(_ decide: (StoredData) throws -> Value) async throws -> Value {
     while true {
-      do { return try decide(data) } catch let question as StoredData.Question {
+      do { return try decide(data) } catch let question as StoredData.Query {
         try await answer(question)
       }
     }
   }
 
-  private mutating func answer(_ question: StoredData.Question) async throws {
+  private mutating func answer(_ question: StoredData.Query) async throws {
     switch question {
     case .list(let list): data.lists[list] = try await read(list)
     case .owner(let owner): data.owners[owner.identity] = try await read(owner)

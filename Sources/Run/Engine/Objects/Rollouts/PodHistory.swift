@@ -10,7 +10,7 @@ struct PodHistory {
   /// When each pod first had a lasting problem.
   private var firstSeen: [String: Duration] = [:]
   /// How often each container of each pod had restarted at the first poll.
-  private var formerRestarts: [String: [String: Int]] = [:]
+  private var previousRestarts: [String: [String: Int]] = [:]
   /// The highest value of each count, so that pods which come and go do not count as progress.
   private var records: [String: Int] = [:]
   /// When the rollout last got further, or a node was still creating one of its pods.
@@ -30,11 +30,12 @@ struct PodHistory {
   /// `counts` has numbers that grow during the rollout.
   mutating func note(_ pods: [JSONValue], counts: [String: Int] = [:], at now: Duration) {
     let found = pods.compactMap(PodProblem.init)
-    let former = records
+    let previous = records
     records.merge(counts) { max($0, $1) }
     for start in pods.flatMap(Self.starts) { records[start] = 1 }
-    if records != former { progress += 1 }
-    if lastActivity == nil || records != former || found.contains(where: { $0.kind == .creating }) {
+    if records != previous { progress += 1 }
+    if lastActivity == nil || records != previous || found.contains(where: { $0.kind == .creating })
+    {
       lastActivity = now
     }
     firstSeen = firstSeen.filter { pod, _ in found.contains { $0.pod == pod } }
@@ -85,9 +86,9 @@ struct PodHistory {
       }
     }
     let uid = pod["metadata"]?["uid"]?.string ?? ""
-    formerRestarts[uid] = formerRestarts[uid] ?? restarts
-    guard case .crash(let name) = PodProblem(pod)?.kind, let former = formerRestarts[uid]?[name]
+    previousRestarts[uid] = previousRestarts[uid] ?? restarts
+    guard case .crash(let name) = PodProblem(pod)?.kind, let previous = previousRestarts[uid]?[name]
     else { return false }
-    return former > 0 && restarts[name, default: 0] - former < 2
+    return previous > 0 && restarts[name, default: 0] - previous < 2
   }
 }

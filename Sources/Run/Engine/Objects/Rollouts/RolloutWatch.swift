@@ -59,15 +59,15 @@ struct RolloutWatch {
     return false
   }
 
-  mutating func look() async throws -> WorkloadWait.Look {
-    guard !workloads.isEmpty else { return WorkloadWait.Look(lags: []) }
+  mutating func look() async throws -> WorkloadWait.PollResult {
+    guard !workloads.isEmpty else { return WorkloadWait.PollResult(lags: []) }
     let (workloads, nodes) = (workloads, skippedNodes.union(leavingNodes))
     latest = try await withAPI { try await Rollouts(of: workloads, without: nodes, $0) }
     history.note(latest.pods + latest.networkPods, counts: latest.counts, at: Time.now)
     let causes: [String] =
       latest.unfinished.isEmpty ? [] : refusals + history.problems.map(\.description)
-    return WorkloadWait.Look(
-      lags: latest.unfinished + causes.map { Lag(name: "", text: $0) },
+    return WorkloadWait.PollResult(
+      lags: latest.unfinished + causes.map { PendingCondition(name: "", text: $0) },
       progress: history.progress,
       lastingProblem: history.hopeless(at: Time.now)?.description
     )

@@ -7,12 +7,12 @@ import Values
 /// The rollouts of some workloads at one moment.
 struct Rollouts: Sendable {
   /// Why the rollouts are not complete.
-  private(set) var unfinished: [Lag] = []
+  private(set) var unfinished: [PendingCondition] = []
   /// The pods of the incomplete rollouts.
   private(set) var pods: [JSONValue] = []
   /// The identity of the workload of each of those pods, by `NAMESPACE/NAME`.
   private(set) var owners: [String: String] = [:]
-  private(set) var refused: [RefusedPods] = []
+  private(set) var refused: [RejectedPods] = []
   /// The pods that may bring the pod network, while the others wait for it.
   private(set) var networkPods: [JSONValue] = []
   /// Numbers that grow during a rollout, by what they count.
@@ -46,7 +46,7 @@ struct Rollouts: Sendable {
       counts["updated \(workload.identity)"] = state.rollout?.updated
       counts["available \(workload.identity)"] = state.rollout?.available
       guard let reason = state.reason else { continue }
-      unfinished.append(Lag(name: workload.workloadName, text: reason))
+      unfinished.append(PendingCondition(name: workload.workloadName, text: reason))
       pods += state.pods
       for problem in state.pods.compactMap(PodProblem.init) {
         owners["\(problem.namespace)/\(problem.pod)"] = workload.identity
@@ -54,7 +54,7 @@ struct Rollouts: Sendable {
       waiting[workload.namespace ?? "default", default: []].insert(workload.identity)
     }
     for (namespace, identities) in waiting.sorted(by: { $0.key < $1.key }) {
-      let all = await RefusedPods.all(in: namespace, api)
+      let all = await RejectedPods.all(in: namespace, api)
       refused += all.filter { identities.contains($0.workload.identity) }
     }
     if pods.contains(where: { PodProblem($0)?.kind == .unschedulable }) {
@@ -78,7 +78,7 @@ struct Rollouts: Sendable {
     guard !nodes.contains(where: \.ready), let node = nodes.first(where: \.lacksNetwork) else {
       return
     }
-    unfinished.append(Lag(name: "", text: "the nodes have no pod network yet"))
+    unfinished.append(PendingCondition(name: "", text: "the nodes have no pod network yet"))
     let path = "/api/v1/pods?fieldSelector=spec.nodeName%3D\(node.name.percentEncoded)"
     let known = Set(pods.compactMap { $0["metadata"]?["uid"]?.string })
     let all = try await api.list(path)

@@ -1,0 +1,77 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Facts
+package import Spec
+import Values
+
+/// The addresses from which the hosts of a cluster connect to each other.
+///
+/// The routes of a host choose the source of its packets, so all of its addresses count. With IPv6
+/// their /64 networks count, because hosts take temporary addresses there.
+struct ClusterSourceAddresses: Sendable {
+  /// The source addresses of etcd members and API servers.
+  let servers: [CIDR]
+  /// The source addresses of all hosts and other nodes.
+  let nodes: [CIDR]
+  /// The hosts that run an API server, or will.
+  let apiServers: [HostSpec]
+
+  /// `hosts` includes hosts that have left the spec, because they run until they are removed.
+  init(hosts: [HostSpec], facts: [String: HostFacts], others: [OtherNode], network: NetworkSpec) {
+    let inner = network.podCIDRs.all + network.serviceCIDRs.all
+    func addresses(_ host: HostSpec) -> [IPAddress] {
+      let found = facts[host.name]
+      return host.nodeIPs.all
+        + (found?.addresses ?? []).filter { address in
+          found?.subnets?.contains { $0.contains(address) } != false && !address.isLinkLocal
+            && !inner.contains { $0.contains(address) } && address != found?.keepalived?.virtualIP
+        }
+    }
+    func sources(_ addresses: [IPAddress]) -> [CIDR] {
+      let families = network.podCIDRs.all.map(\.family)
+      let networks = addresses.filter { families.contains($0.family) }
+        .map { CIDR(base: $0, prefix: $0.family == .ipv6 ? 64 : 32) }
+      return Set(networks).sorted { $0.base < $1.base }
+    }
+    servers = sources(
+      hosts.filter { !$0.servedRoles(by: facts[$0.name]).isDisjoint(with: [.etcd, .controlPlane]) }
+        .flatMap(addresses)
+    )
+    apiServers = hosts.filter { $0.servedRoles(by: facts[$0.name]).contains(.controlPlane) }
+    nodes = sources(hosts.flatMap(addresses) + others.flatMap(\.address.all))
+  }
+}
+
+extension HostSpec {
+  /// Returns the host's roles, and the roles of any server that it still runs.
+  ///
+  /// Firewalls change in the first stage, long before another host has taken over.
+  package func servedRoles(by facts: HostFacts?) -> Set<Role> {
+    let units = facts?.serverUnits ?? []
+    return roles.union(HostService.all().filter { units.contains($0.unit) }.map(\.role))
+  }
+}
+
+extension ClusterSpec {
+  /// Returns a warning for each host that reports addresses which the other hosts do not admit yet.
+  package func newSourceWarnings(facts: [String: HostFacts], recorded: [String: HostFacts])
+    -> [String]
+  {
+    guard hosts.count > 1, closesPorts || facts.values.contains(where: \.hasFirewall) else {
+      return []
+    }
+    return hosts.compactMap { host -> String? in
+      guard facts[host.name]?.manifestCluster == name, recorded[host.name] != nil else {
+        return nil
+      }
+      func sources(_ facts: [String: HostFacts]) -> [CIDR] {
+        ClusterSourceAddresses(hosts: [host], facts: facts, others: [], network: network).nodes
+      }
+      let known: [CIDR] = sources(recorded)
+      let new: [String] = sources(facts).filter { !known.contains($0) }.map(\.description)
+      guard !new.isEmpty else { return nil }
+      return "\(host.name) reports new addresses, and the firewalls of all hosts will admit them: "
+        + NameList.of(new)
+    }
+  }
+}

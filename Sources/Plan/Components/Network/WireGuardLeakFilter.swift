@@ -1,0 +1,41 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+import Values
+
+/// Keeps packets for pods from leaving a host outside WireGuard.
+///
+/// flanneld replaces the tunnel and its route at each start. A fallback route and a filter each
+/// cover that gap, because firewalls flush rules, and network managers delete routes.
+enum WireGuardLeakFilter {
+  static func applies(_ context: HostContext) -> Bool {
+    context.cluster.network.cni == .flannel && context.cluster.network.flannelBackend == .wireguard
+  }
+
+  /// Returns the filter for one IP family.
+  ///
+  /// Its hook sees the packets of pods and of the host, whatever other chains have accepted.
+  static func filters(_ context: HostContext) -> [FilterTable] {
+    let network: NetworkSpec = context.cluster.network
+    guard applies(context), context.isWorker, let parts = network.podNetwork else { return [] }
+    let exits: [String] = ["lo", parts.bridge] + parts.interfaces
+    var rules: [FilterRule] = exits.map { FilterRule(exit: $0, verdict: .leave) }
+    // A packet keeps the address of a service while kube-proxy has no rule for it.
+    for target in [network.podCIDR, network.serviceCIDR] {
+      rules.append(FilterRule(destination: target, verdict: .drop))
+    }
+    return [
+      FilterTable(table: "mangle", parent: "POSTROUTING", chain: "KUBEWRIGHT-TUNNEL", rules: rules)
+    ]
+  }
+
+  /// Returns the network script's functions for the route, in one IP family.
+  static func functions(_ context: HostContext) -> String {
+    """
+    pods=\(context.cluster.network.podCIDR)
+
+    \(Shell.library(PackageResources.fallback_route_sh))
+
+    """
+  }
+}

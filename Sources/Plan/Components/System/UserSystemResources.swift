@@ -1,0 +1,189 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+package import Resources
+package import Spec
+import Values
+
+/// Adds the packages, kernel modules, sysctls and files of a host's `system` to its resources.
+///
+/// It is not a component, because it must know what the components put on the host.
+struct UserSystemResources {
+  private let context: HostContext
+  private var wanted: [StagedResource]
+
+  /// Drop-ins have this text, so it must not depend on a value's position in the spec.
+  private static let reason = "The spec asks for it."
+
+  /// - Throws: `Failure` (`invalidInput`) if the spec conflicts with a component.
+  static func added(to wanted: [StagedResource], _ context: HostContext) throws -> [StagedResource]
+  {
+    let system = context.host.system
+    guard system != SystemSpec() else { return wanted }
+    var preparation = Self(context: context, wanted: wanted)
+    // `File` places a certificate together with its key, which must come later.
+    let keys = system.files.filter { $0.path.hasSuffix(".key") }
+    let files = system.files.filter { !$0.path.hasSuffix(".key") } + keys
+    for file in files.reversed() { try preparation.add(file) }
+    preparation.findReaders(of: files.map { ResourceID(kind: File.kind, name: $0.path) })
+    for name in system.packages { try preparation.add(package: name) }
+    for name in system.kernelModules { preparation.add(module: name) }
+    for (key, value) in system.sysctls.sorted(by: <) { preparation.add(sysctl: key, value) }
+    return preparation.wanted
+  }
+
+  /// Returns the keys within a host that ask for a resource; nil if the user did not.
+  static func keys(of resource: Resource, on host: HostSpec) -> [String]? {
+    switch resource {
+    case .file(let file)
+    where host.system.files.contains {
+      [$0.path, FlashPlacement.home + $0.path].contains(file.path)
+    }:
+      ["system", "files"]
+    case .block(let block) where block.path == "/etc/hosts" && !host.system.hostAliases.isEmpty:
+      ["system", "hostAliases"]
+    case .package(let package) where package.reason == reason: ["system", "packages"]
+    case .kernelModule(let module) where module.reason == reason: ["system", "kernelModules"]
+    case .sysctl(let setting) where setting.reason == reason: ["system", "sysctls", setting.key]
+    default: nil
+    }
+  }
+
+  // MARK: Files
+
+  /// Puts a file before all packages and modules, which may read it: a repository, or options.
+  ///
+  /// If a service of the host reads it, the planner moves it to that service's stage.
+  private mutating func add(_ spec: HostFileSpec) throws {
+    try checkPath(spec.path)
+    let (bytes, isSecret) = try context.userFiles.contents(of: spec)
+    let cluster: ClusterSpec = context.cluster
+    let logins = cluster.registries.map(\.login) + [cluster.network.httpProxy?.login]
+    let passwords: [String] = (logins.compactMap(\.self) + cluster.chartLogins).map(\.passwordFile)
+    // A file that stays encrypted shows no password.
+    let looksSecret: Bool =
+      !isSecret && SOPSFormat(of: String(decoding: bytes, as: UTF8.self)) == nil
+      && (spec.from.map(passwords.contains) == true || Redactor.findsCredential(in: bytes))
+    var file = File(
+      path: spec.path,
+      content: isSecret || looksSecret ? .secret(Sensitive(bytes)) : .open(bytes),
+      mode: spec.mode ?? (isSecret || looksSecret ? 0o600 : 0o644),
+      reason: Self.reason
+    )
+    if looksSecret, spec.mode == nil { file.previousMode = 0o644 }
+    file.decryptedFrom = try context.userFiles.encryptedDigest(of: spec)
+    // A directory or a mount of a component must be there before the files in it.
+    let directories = wanted.indices.filter {
+      wanted[$0].resource.id.kind == Directory.kind
+        && spec.path.hasPrefix(wanted[$0].resource.id.name + "/")
+    }
+    let directory = directories.max { (wanted[$0].stage, $0) < (wanted[$1].stage, $1) }
+    wanted.insert(
+      StagedResource(directory.map { wanted[$0].stage } ?? .prepare, .file(file)),
+      at: directory.map { $0 + 1 } ?? BinaryMount.resources(context).count
+    )
+    for index in wanted.indices {
+      guard case .unit(var unit) = wanted[index].resource, isInConfigHash(unit, file.path) else {
+        continue
+      }
+      unit.dependsOn.append(file.id)
+      wanted[index].resource = .unit(unit)
+    }
+  }
+
+  private mutating func findReaders(of files: [ResourceID]) {
+    guard !files.isEmpty else { return }
+    let readers = FileConsumers(wanted.map(\.resource))
+    for index in wanted.indices {
+      guard case .unit(var unit) = wanted[index].resource else { continue }
+      unit.otherFiles = readers.files(among: files, readBy: unit)
+      wanted[index].resource = .unit(unit)
+    }
+  }
+
+  /// Whether the configuration hash covers a file: a drop-in of the unit, or the value of one of
+  /// its flags.
+  ///
+  /// Hosts store these hashes, so another rule would restart their services.
+  private func isInConfigHash(_ unit: Unit, _ path: String) -> Bool {
+    let unitFile = "\(UnitFile.directory)/\(unit.name)"
+    if path.hasPrefix(unitFile + ".d/") { return true }
+    return wanted.contains { item in
+      guard case .file(let file) = item.resource, file.path == unitFile else { return false }
+      return String(decoding: file.bytes, as: UTF8.self)
+        .split { " =,\"\n".contains($0) }.contains { $0 == path }
+    }
+  }
+
+  private func checkPath(_ path: String) throws {
+    for resource in wanted.map(\.resource) where resource.reason != Self.reason {
+      var name = resource.id.name
+      if case .sysctl(let setting) = resource { name = setting.dropInPath }
+      let isDirectory = resource.id.kind == Directory.kind
+      guard name == path || name.hasPrefix(path + "/") || !isDirectory && path.hasPrefix(name + "/")
+      else { continue }
+      let key = SpecKeys.key(of: resource, on: context.host)
+      throw Failure(
+        .invalidInput,
+        host: context.host.name,
+        "\(context.host.source(of: ["system", "files"])) has \(path), but Kubewright manages \(name)",
+        why: resource.reason,
+        remedy: "remove the file from the spec" + (key.map { ", and see \($0)" } ?? "")
+      )
+    }
+  }
+
+  // MARK: Packages and the kernel
+
+  private mutating func add(package name: String) throws {
+    func refusal(_ what: String, why: String? = nil) -> Failure {
+      let key = context.host.source(of: ["system", "packages"])
+      return Failure(
+        .invalidInput,
+        host: context.host.name,
+        "cannot install the package \(name): \(what)",
+        why: why,
+        remedy: "remove it from \(key), or set `system: {packages: []}` for this host"
+      )
+    }
+    guard let manager = context.packageManager else {
+      throw refusal(
+        context.isEOS ? "EOS loses packages at a reload" : "the host has no apt, dnf, yum or zypper"
+      )
+    }
+    for case .package(let own) in wanted.map(\.resource) where own.name == name {
+      guard let unit = own.idle else { return }
+      throw refusal("Kubewright installs it itself, and keeps \(unit) off", why: own.reason)
+    }
+    append(.package(Package(name: name, manager: manager.rawValue, reason: Self.reason)))
+  }
+
+  private mutating func add(module name: String) {
+    func words(_ name: String) -> [Substring] { name.split { $0 == "-" || $0 == "_" } }
+    for case .kernelModule(let own) in wanted.map(\.resource) where words(own.name) == words(name) {
+      return
+    }
+    append(.kernelModule(KernelModule(name: name, reason: Self.reason)))
+  }
+
+  /// The user's value replaces that of a component; the spec's rules protect those that nodes need.
+  private mutating func add(sysctl key: String, _ value: String) {
+    let setting = Resource.sysctl(Sysctl(key: key, value: value, reason: Self.reason))
+    guard let index = wanted.firstIndex(where: { $0.resource.id == setting.id }) else {
+      return append(setting)
+    }
+    if case .sysctl(let own) = wanted[index].resource, own.value == value { return }
+    wanted[index].resource = setting
+  }
+
+  private mutating func append(_ resource: Resource) {
+    wanted.append(StagedResource(.prepare, resource))
+  }
+}
+
+extension HostSpec {
+  /// Whether the resource is there because the host's `system` names it.
+  package func asks(for resource: Resource) -> Bool {
+    UserSystemResources.keys(of: resource, on: self) != nil
+  }
+}

@@ -1,0 +1,29 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Spec
+
+/// The API works, but not at the address that a kubelet uses.
+enum NodeCannotReachAPI: HostRule {
+  static let name = "node-cut-off"
+
+  static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
+    -> [Finding]
+  {
+    guard evidence.api.value != nil, let link = sample.link,
+      [.silent, .refused].contains(link.reply)
+    else { return [] }
+    let isEndpoint = evidence.cluster.controlPlane.endpoint?.description == link.server
+    return [
+      Finding(
+        .broken,
+        .link(host.name),
+        "does not reach the API at \(link.server)",
+        remedies: [
+          "check the name, the firewalls and any load balancer in between",
+          "if the API has moved, " + (isEndpoint ? "correct controlPlane.endpoint and " : "")
+            + Remedies.up,
+        ]
+      )
+    ]
+  }
+}

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Manifests
+import Planner
+import Releases
+package import Spec
+import Values
+
+/// Finds the objects that stay although the spec no longer has them, because another tool manages
+/// them.
+package struct OwnershipTransfer: Sendable {
+  /// The entries of the spec that name another tool.
+  let handedOver: [ChartSpec]
+  let record: ChartRecord
+  /// The recorded releases that Kubewright no longer installs.
+  let leaving: [ChartSpec]
+
+  /// The leaving releases that have a Secret with delete hooks.
+  package var chartsWithHooks: [ChartSpec] {
+    leaving.filter { record.deleteHooks(of: $0) == .stored }
+  }
+
+  /// Returns the sorted releases that have objects among `removals`.
+  package static func releases(of removals: [ObjectRemoval]) -> [String] {
+    Set(removals.compactMap { $0.live?.release }).subtracting([""]).sorted()
+  }
+
+  /// Returns the removals with a hand-over in the place of each deletion of another tool's object.
+  ///
+  /// A release is handed over as a whole, because tools do not write the objects that need no
+  /// change.
+  func sparing(_ orphans: Orphans) -> [ObjectRemoval] {
+    var removals = orphans.removals
+    var evidence: Set<Int> = []
+    let objects = removals.map { $0.live ?? APIObject([:], reason: "") }
+    let groups = Dictionary(grouping: objects.indices) {
+      objects[$0].release.isEmpty ? objects[$0].identity : objects[$0].release
+    }
+    for (_, indices) in groups.sorted(by: { $0.key < $1.key }) {
+      let release = objects[indices[0]].release
+      let revised: String? = orphans.revisions[release]
+      let tools: [ChartSpec.Manager?] = indices.map {
+        namedSuccessor(of: release) ?? objects[$0].successor(helmRevisedAt: revised)
+      }
+      // Flux also writes Helm's records.
+      let found = tools.compactMap(\.self)
+      guard let tool = found.first(where: { $0 != .helm }) ?? found.first else { continue }
+      // A controller may apply only a part of an object, and would then drop all our fields.
+      let withFields = tool == .helm || handedOver.contains { $0.release == release }
+      for (index, shown) in zip(indices, tools) {
+        removals[index].handOver(to: tool, withFields: withFields)
+        if shown == tool { evidence.insert(index) }
+      }
+    }
+    // The objects that identify the tool are handed over last, so that an interrupted run still
+    // finds one.
+    let order = removals.indices.filter { !evidence.contains($0) } + evidence.sorted()
+    return order.map { removals[$0] }
+  }
+
+  /// Returns the tool that the spec or the record names for a release.
+  package func namedSuccessor(of release: String) -> ChartSpec.Manager? {
+    handedOver.first { $0.release == release }?.manager
+      ?? leaving.first { $0.release == release }.flatMap(record.successor)
+  }
+}
+
+extension ObjectRemoval {
+  fileprivate mutating func handOver(to tool: ChartSpec.Manager, withFields: Bool) {
+    guard let live else { return }
+    keep()
+    (successor, change.note) = (tool, nil)
+    change.summary = "kept, and left to \(tool.title)"
+    change.reason = "The spec hands it over to \(tool.title), or \(tool.title) has taken it over."
+    if withFields { patch = tool.patch(receiving: live) }
+    if !live.words(of: APIObject.generatedKey).isEmpty {
+      change.note = "\(tool.title) may generate it anew, unless its values set these secrets"
+    }
+  }
+}

@@ -1,0 +1,28 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// The copies from which etcd's data can come back when it has no quorum.
+struct EtcdRecoverySources: Sendable {
+  private let holders: [String]
+  private let snapshot: String?
+
+  init(_ found: EtcdObservation) {
+    (holders, snapshot) = (found.holders.sorted(), found.snapshotAdvice)
+  }
+
+  /// Whether no host has a copy that `reset` would delete.
+  var isEmpty: Bool { holders.isEmpty && snapshot == nil }
+
+  /// Returns the ways to restore; members usually have newer data than snapshots.
+  func remedy() -> Remedy {
+    var way: Remedy = "run \(.restoreBackup)"
+    if let snapshot { way = "\(snapshot); or \(way)" }
+    guard let holder = holders.first else { return way }
+    return
+      """
+      continue with the data of one member: \(.restoreFrom(holder)); or \(way) (`kubewright \
+      status` shows which is newest)
+      """
+  }
+}

@@ -1,0 +1,87 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Values
+
+/// The effects that the user has confirmed.
+///
+/// Every plan of a run is checked against it. An effect that a plan no longer has is done, for
+/// example by an interrupted run.
+package struct ApprovedChanges: Sendable, Equatable {
+  /// The confirmed effects, by name.
+  private(set) var items: [String: Effect.Item] = [:]
+  /// The kinds of effect that the user has agreed to without a list.
+  private(set) var blanket: Set<Effect.Kind> = []
+
+  /// The hosts that the plan of an interrupted run has left out; nil if no such run is being
+  /// resumed.
+  var interruptedWithout: Set<String>?
+
+  package static let nothing = Self()
+
+  /// The agreement to a rotation or a restore, whose plans can be made only as it proceeds.
+  package static let procedure = Self(blanket: [.upkeep, .cleanup, .workload])
+
+  package mutating func add(_ plan: ClusterPlan) {
+    for effect in plan.effects { items[effect.name] = effect.item }
+  }
+
+  package mutating func add(command: String) {
+    let effect: Effect = .run(command)
+    items[effect.name] = effect.item
+  }
+
+  /// Returns a line for each effect of `plan` that needs the user's consent.
+  ///
+  /// The run has applied the plans `earlier`.
+  package func news(in plan: ClusterPlan, after earlier: [ClusterPlan] = []) -> [String] {
+    let all: [String: Effect] = Dictionary(plan.effects.map { ($0.name, $0) }) { $1 }
+    // Once a host has left, an interrupted run is at the plan that would have followed.
+    let hasLeft: Bool =
+      interruptedWithout != nil
+      && items.keys.contains { $0.hasPrefix(Effect.hostPrefix) && all[$0] == nil }
+    let announced = (earlier.last?.next ?? (hasLeft ? .afterDepartures : .done)).announced
+    // No plan has shown the changes that were left out.
+    let unseen = earlier.last.map { Set($0.unseenHosts) } ?? interruptedWithout ?? []
+    let effects = all.values.filter { effect in
+      !blanket.contains(effect.kind)
+        && (!announced.contains(effect.kind) || effect.host.map(unseen.contains) == true)
+    }
+    return effects.sorted { $0.name < $1.name }
+      .compactMap { difference(of: $0, isExact: earlier.isEmpty) }.map { TerminalText.escape($0) }
+  }
+
+  /// The remaining half of each action that can be interrupted halfway.
+  private static let secondHalves = ["drain": "uncordon", "run or replace": "create"]
+
+  /// Only the first plan of a run `isExact`: the others were predicted before their starting point
+  /// existed.
+  private func difference(of effect: Effect, isExact: Bool) -> String? {
+    let (name, now) = (effect.name, effect.item)
+    guard let agreed = items[name] else { return "new: \(name)  \(now.text)" }
+    let changed = "changed: \(name)  \(agreed.text)  =>  \(now.text)"
+    if Self.secondHalves[agreed.action] == now.action { return nil }
+    // While no API server answers, a plan creates all of Kubewright's own objects.
+    let isForeseen: Bool = !isExact || effect.kind == .upkeep && effect.host == nil
+    if isForeseen, Set([agreed.action, now.action]) == ["create", "update"] { return nil }
+    guard agreed.action == now.action else { return changed }
+    guard isExact, agreed.summary != nil else { return nil }
+    if agreed.summary != now.summary { return changed }
+    return agreed.diff == now.diff ? nil : "changed: \(name)  other contents"
+  }
+}
+
+extension ClusterPlan {
+  var unseenHosts: [String] { skippedHosts + postponedMembers }
+}
+
+extension ClusterPlan.Next {
+  /// The kinds of effect that are the purpose of the next plan, and that no earlier one can list.
+  fileprivate var announced: Set<Effect.Kind> {
+    switch self {
+    case .done, .afterRepair, .charts: []
+    case .afterCreation: [.workload]
+    case .upgrade: [.upkeep]
+    case .afterDepartures: [.upkeep, .cleanup]
+    }
+  }
+}

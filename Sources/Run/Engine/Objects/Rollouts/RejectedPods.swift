@@ -1,0 +1,63 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Manifests
+import Objects
+import Values
+
+/// A workload whose controller cannot create its pods, so that only an event has the reason.
+struct RejectedPods: Sendable {
+  /// For a ReplicaSet, its Deployment.
+  let workload: APIObject
+  /// The API server's answer to the controller.
+  let message: String
+
+  private static let groups = [
+    "ReplicaSet": "apps", "StatefulSet": "apps", "DaemonSet": "apps", "Job": "batch",
+  ]
+
+  /// Returns the affected workloads of a namespace; none if the API does not report them.
+  static func all(in namespace: String, _ api: KubernetesAPI) async -> [Self] {
+    let place = "namespaces/\(namespace)"
+    let events = try? await api.list("/api/v1/\(place)/events?fieldSelector=reason%3DFailedCreate")
+    func time(_ event: JSONValue) -> String { event["lastTimestamp"]?.string ?? "" }
+    var seen: Set<String> = []
+    var found: [Self] = []
+    for event in (events ?? []).sorted(by: { time($0) < time($1) }).reversed() {
+      guard let subject = event["involvedObject"], let uid = subject["uid"]?.string,
+        let kind = subject["kind"]?.string, let group = groups[kind],
+        let name = subject["name"]?.string, seen.insert(uid).inserted
+      else { continue }
+      let path = "/apis/\(group)/v1/\(place)/\(kind.lowercased())s/\(name.percentEncoded)"
+      // An event stays for an hour after its cause is gone.
+      guard let live = try? await api.get(path), live["metadata"]?["uid"]?.string == uid,
+        lacksPods(live)
+      else { continue }
+      let object = APIObject(live, reason: "")
+      let workload = object.owners.first { $0.kind == "Deployment" } ?? object
+      found.append(Self(workload: workload, message: event["message"]?.string ?? ""))
+    }
+    return found
+  }
+
+  private static func lacksPods(_ object: JSONValue) -> Bool {
+    Workload(object)?.lacksPods
+      ?? ["active", "succeeded", "failed"].allSatisfy { object["status"]?[$0]?.integer ?? 0 == 0 }
+  }
+
+  /// Returns the workload and the reason, in which a webhook may quote the pod's `secrets`.
+  func description(hiding secrets: [Sensitive]) -> String {
+    TerminalText.escape("\(workload.title) gets no pods: \(Redactor(secrets).redact(message))")
+  }
+
+  /// A workload that is not among the spec's `objects` comes from the operator of a chart.
+  func remedy(among objects: [APIObject]) -> String {
+    guard message.contains("violates PodSecurity") else {
+      return "fix the cause; Kubernetes then tries again by itself"
+    }
+    return ServerWarnings.podSecurityRemedy(
+      in: workload.namespace ?? "default",
+      isFromChart: !objects.contains { $0.identity == workload.identity && $0.release.isEmpty }
+    )
+  }
+}

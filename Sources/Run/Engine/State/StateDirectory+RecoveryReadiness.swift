@@ -1,0 +1,60 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Findings
+import Planner
+package import Spec
+import Values
+
+/// The last backup that was made from a state directory.
+///
+/// It is not part of the record, because a backup must not change shared state.
+private struct LastBackup: Codable {
+  static let file: String = "last-backup.json"
+
+  let time: Int64
+  let keys: Digest
+}
+
+extension StateDirectory {
+  /// Notes that a backup has the present keys.
+  package func markBackup() throws {
+    let mark = LastBackup(time: Timestamp.now().seconds, keys: try lastingKeys())
+    try write(try JSONRecord.encode(mark), to: LastBackup.file)
+  }
+
+  /// Where else the present keys are; a file that cannot be read proves no copy.
+  package var keyCopies: RecoveryReadiness.Keys {
+    guard hasAuthorities else { return .notHere }
+    // The hosts may lack the latest changes.
+    if let stored = try? shared(), stored.digest == (try? digest()) { return .shared }
+    guard let mark = backupMark, mark.keys == (try? lastingKeys()) else { return .onlyHere }
+    return .inBackup
+  }
+
+  /// Returns nil for workers of EKS, and if there is no cluster.
+  package func safety(of cluster: ClusterSpec, _ hosts: [HostEvidence]) -> RecoveryReadiness? {
+    let isFormed: Bool = (try? etcd().isFormed) ?? false
+    guard cluster.manages(.keys), isFormed || hosts.contains(where: \.runsKubernetes) else {
+      return nil
+    }
+    return RecoveryReadiness(
+      hosts,
+      hasCopyCommand: cluster.etcd.snapshots.copy != nil,
+      backupTime: backupMark?.time,
+      keys: keyCopies,
+      folder: path,
+      now: Timestamp.now().seconds
+    )
+  }
+
+  private var backupMark: LastBackup? {
+    do { return try JSONRecord.read("\(path)/\(LastBackup.file)") } catch { return nil }
+  }
+
+  /// The digest of the keys without the leaves, which `up` can issue again.
+  private func lastingKeys() throws -> Digest {
+    let leaves: [String] = ["certs/", "csr/", "keys/"]
+    let lines: [String] = try keyLines().filter { line in !leaves.contains { line.hasPrefix($0) } }
+    return Digest(of: lines.joined())
+  }
+}

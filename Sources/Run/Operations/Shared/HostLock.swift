@@ -1,0 +1,90 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import Engine
+import Resources
+import Spec
+import Transport
+import Values
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// The operators' lock on one host, which a script holds as long as its connection exists.
+actor HostLock {
+  enum State: Sendable {
+    /// The lock is lost, or was not asked for yet.
+    case open
+    /// With the host's version of the shared state.
+    case held(version: Int, heard: ContinuousClock.Instant)
+    case busy(person: String)
+    case failed(Failure)
+  }
+
+  /// How long the script, which reports every second, may be silent before it counts as ended.
+  private static let silence: Duration = .seconds(10)
+
+  private let member: Fleet.Member
+  private var last: State = .open
+  private var ticket: String = ""
+  private var script: Task<Void, Never>?
+
+  init(_ member: Fleet.Member) { self.member = member }
+
+  var state: State {
+    if case .held(_, let heard) = last, heard + Self.silence < .now { .open } else { last }
+  }
+
+  /// Asks for the lock once, and returns when `state` has the answer.
+  func take() async {
+    await release()
+    let (answered, signal) = AsyncStream.makeStream(of: Void.self)
+    script = Task {
+      let end: State = await run(signal)
+      if case .held = last { last = .open } else { last = end }
+      signal.finish()
+    }
+    for await _ in answered {}
+  }
+
+  func release() async {
+    script?.cancel()
+    await script?.value
+    (script, last) = (nil, .open)
+  }
+
+  private func run(_ signal: AsyncStream<Void>.Continuation) async -> State {
+    var failure = Failure(.state, host: member.spec.name, "cannot take the operators' lock")
+    do {
+      let result: ScriptResult = try await member.transport.run(
+        script: SharedStateScripts.hold(for: Self.operatorName, after: ticket),
+        deadline: .seconds(7 * 86_400)
+      ) { await self.hear($0, signal) }
+      if result.exitCode == HostScript.busyExitCode {
+        return .busy(person: String(result.standardOutput.prefix { !$0.isNewline }))
+      }
+      failure.why = result.standardError
+    } catch {
+      failure = error as? Failure ?? failure
+    }
+    return .failed(failure)
+  }
+
+  private func hear(_ line: String, _ signal: AsyncStream<Void>.Continuation) {
+    let words: [Substring] = line.split(separator: " ")
+    guard words.count >= 2, words[0] == "held" else { return }
+    ticket = String(words[1])
+    // After a silence, the line may be an old one from a buffer.
+    if case .held = last, case .open = state { return }
+    last = .held(version: words.last.flatMap { Int($0) } ?? 0, heard: .now)
+    signal.finish()
+  }
+
+  private static var operatorName: String {
+    let user: String = ProcessInfo.processInfo.environment["USER"] ?? "root"
+    return "\(user)@\(ProcessInfo.processInfo.hostName)"
+  }
+}

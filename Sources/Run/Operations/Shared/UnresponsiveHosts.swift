@@ -1,0 +1,15 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// The control planes that have not answered lately, so that a run does not wait for them at each
+/// record.
+actor UnresponsiveHosts {
+  private static let pause = Duration.seconds(120)
+
+  private var until: [String: ContinuousClock.Instant] = [:]
+
+  func add(_ hosts: [String]) {
+    for host in hosts { until[host] = .now + Self.pause }
+  }
+
+  func contains(_ host: String) -> Bool { until[host].map { $0 > .now } ?? false }
+}

@@ -1,0 +1,93 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Facts
+import Resources
+import TestSupport
+import TestTraits
+import Testing
+import Values
+
+/// What the programs of a node change on a host by themselves, and what `reset` does about it.
+@Suite(.needsRoot) struct NodeLeftoverTests {
+  private static let localnet = "/proc/sys/net/ipv4/conf/all/route_localnet"
+  private static let delay = "/etc/systemd/logind.conf.d/99-kubelet.conf"
+  private static let secrets = "/run/containerd/io.containerd.runtime.v2.task/k8s.io/c1/config.json"
+
+  /// Resets a node after `before`, and returns the value of route_localnet.
+  private static func reset(_ sandbox: Sandbox, after before: String = "") async throws -> String {
+    var pods = Footprint(
+      name: "pods",
+      mountsBelow: ["/run/containerd"],
+      containers: true,
+      reason: "pods"
+    )
+    pods.networkPaths = ["/run/agent"]
+    try await sandbox.converge([.footprint(pods)])
+    try sandbox.write("", to: delay)
+    try sandbox.write("", to: secrets)
+    try sandbox.write(
+      HostScript.reset(cluster: "demo", manifest: try sandbox.manifest().entries),
+      to: "/reset"
+    )
+    let shell = sandbox.userland.shell.joined(separator: " ")
+    let result = try await sandbox.run(
+      "echo 1 >\(localnet)\n\(before)\n/usr/bin/\(shell) </reset >&2 && cat \(localnet)\n"
+    )
+    #expect(result.exitCode == 0, "\(Unexpected(result))")
+    return result.output
+  }
+
+  @Test(arguments: Userland.allCases)
+  func nothingStays(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    #expect(try await Self.reset(sandbox) == "0\n")
+    #expect(!sandbox.exists("/etc/systemd/logind.conf.d") && !sandbox.exists("/run/containerd"))
+  }
+
+  @Test(arguments: Userland.allCases)
+  func aPodNetworksFilesGoButNotWhatItMounts(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    try sandbox.write("", to: "/etc/groups/kept")
+    let mount = "mkdir -p /run/agent/groups && mount --bind /etc/groups /run/agent/groups || exit 1"
+    _ = try await Self.reset(sandbox, after: mount)
+    #expect(!sandbox.exists("/run/agent") && sandbox.exists("/etc/groups/kept"))
+  }
+
+  @Test func whatOthersUseStays() async throws {
+    let sandbox = try await Sandbox()
+    try sandbox.write("net.ipv4.conf.all.route_localnet = 1\n", to: "/etc/sysctl.d/10-mine.conf")
+    let shim = """
+      cp /usr/bin/sleep /tmp/containerd-shim-runc-v2
+      /tmp/containerd-shim-runc-v2 600 &
+      until grep -q containerd /proc/$!/comm; do sleep 0.1; done
+      """
+    #expect(try await Self.reset(sandbox, after: shim) == "1\n")
+    #expect(sandbox.exists(Self.secrets))
+  }
+
+  @Test("the probe finds logind, the cloud, subnets and servers", arguments: Userland.allCases)
+  func facts(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    try sandbox.write("[Service]\n", to: "/etc/systemd/system/systemd-logind.service")
+    let manifest = "kubewright-manifest 1 demo\nunit:etcd.service @prior=-\nunit:kubelet.service\n"
+    try sandbox.write(manifest, to: Probe.manifestPath)
+    let machine = """
+      mount -t tmpfs none /sys/class && mkdir -p /sys/class/dmi/id
+      echo 'Amazon EC2' >/sys/class/dmi/id/sys_vendor
+      for link in eth0:10.0.3.7/22 docker0:172.17.0.1/16; do
+        ip link add "${link%:*}" type bridge && ip addr add "${link#*:}" dev "${link%:*}"
+      done
+
+      """
+    // Whether the tests may set the clock depends on where they run.
+    let probe = Probe.script().replacing("|| ! may_set_clock", with: "")
+    let bare = try Probe.parse(try await sandbox.run(machine + probe).output).facts
+    #expect(bare.cloud == .aws && bare.delaysShutdown == nil)
+    #expect(bare.subnets?.map(\.description) == ["10.0.0.0/22"])
+    #expect(bare.serverUnits == ["etcd.service"])
+    try sandbox.write("", to: "/run/dbus/system_bus_socket")
+    try sandbox.write("", to: "/run/systemd/container")
+    let container = try Probe.parse(try await sandbox.run(machine + probe).output).facts
+    #expect(container.cloud == nil && container.delaysShutdown == true)
+  }
+}
