@@ -59,7 +59,8 @@ struct Fuzzer {
 
     var mutator = Mutator(words: words, random: SeededGenerator(seed: seed))
     var pool: [[UInt8]] = []
-    var (count, accepted) = (0, 0)
+    var count = 0
+    var accepted = 0
     let end = ContinuousClock.now + .seconds(seconds ?? 0)
     repeat {
       let batch = (0..<Self.batchSize).map { _ in mutation(of: pool, &mutator) }
@@ -103,7 +104,9 @@ private struct PropertyRunner {
   private var violations: Set<String> = []
 
   init(name: String, seed: UInt64, hasReference: Bool) throws {
-    (self.name, self.seed, self.hasReference) = (name, seed, hasReference)
+    self.name = name
+    self.seed = seed
+    self.hasReference = hasReference
     scratch = try Scratch()
     path = try scratch.write("", to: name)
     print("\(name): seed \(seed); after a crash, the input is in \(path)")

@@ -70,7 +70,8 @@ struct Mutator {
     at place: Int,
     _ belongs: (UInt8) -> Bool
   ) -> Range<Int> {
-    var (start, end) = (place, place)
+    var start = place
+    var end = place
     while start > 0, belongs(bytes[start - 1]) { start -= 1 }
     while end < bytes.count, belongs(bytes[end]) { end += 1 }
     return start..<end

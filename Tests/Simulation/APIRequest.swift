@@ -11,7 +11,8 @@ struct ServedKind: Equatable {
   let isNamespaced: Bool
 
   private init(_ name: String, _ group: String? = nil, isNamespaced: Bool = true) {
-    (self.name, self.isNamespaced) = (name, isNamespaced)
+    self.name = name
+    self.isNamespaced = isNamespaced
     root = group.map { "/apis/\($0)/v1" } ?? "/api/v1"
     plural = name.lowercased() + (name.hasSuffix("s") ? "" : "s")
   }
@@ -73,7 +74,9 @@ struct APIRequest {
         $0.plural == plural && path.hasPrefix($0.root + "/")
       })
     else { return nil }
-    (self.kind, name, subresource) = (kind, parts.first, parts.dropFirst().first)
+    self.kind = kind
+    name = parts.first
+    subresource = parts.dropFirst().first
     query = Self.pairs(String(halves.dropFirst().joined()), separator: "&").mapValues {
       $0.replacing("%2F", with: "/").replacing("%3D", with: "=").replacing("%2C", with: ",")
     }

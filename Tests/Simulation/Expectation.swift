@@ -47,7 +47,8 @@ struct Expectation {
   private var hasAgreed = false
 
   init(of command: Command = .up, pods: PodsDuringUpgrade = .move) {
-    (self.command, self.pods) = (command, pods)
+    self.command = command
+    self.pods = pods
   }
 
   mutating func read(_ plan: ClusterPlan) {
@@ -58,7 +59,8 @@ struct Expectation {
     }
     for part in plan.stages.flatMap(\.hosts) + plan.later.flatMap(\.hosts) {
       for change in part.changes {
-        let (id, host) = (change.id, part.host)
+        let id = change.id
+        let host = part.host
         announced.insert(
           change.action == .remove ? .removed(id, from: host) : .installed(id, on: host)
         )

@@ -29,7 +29,8 @@ extension Simulation {
       for step in steps {
         await tidy.take(step)
         await messy.take(step)
-        let (expected, found) = (await tidy.infrastructure, await messy.infrastructure)
+        let expected = await tidy.infrastructure
+        let found = await messy.infrastructure
         if expected != found {
           messy.violate(
             .applicationsBlockNothing,

@@ -106,7 +106,8 @@ extension SimulatedCredentials {
   func takeOver(_ found: RecoveredKeys) throws {
     let numbers = found.tokenKey.revealText().split { !$0.isNumber }.compactMap { Int($0) }
     try change { state in
-      (state.identity, state.tokens) = (numbers[0], Authority(present: numbers[1]))
+      state.identity = numbers[0]
+      state.tokens = Authority(present: numbers[1])
       state.keys = found.encryptionKeys.reversed().compactMap { Int($0.name.dropFirst(3)) }
       state.borrowed.merge(found.leaves) { $1 }
       for (name, texts) in found.authorities {

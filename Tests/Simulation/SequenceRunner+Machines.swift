@@ -36,7 +36,8 @@ extension SequenceRunner {
       await world.replace(previous)
       await world.setPower(of: previous, on: false)
       await world.move(next, to: numbers[previous] ?? 0)
-      (numbers[next], roles[previous]) = (numbers[previous], nil)
+      numbers[next] = numbers[previous]
+      roles[previous] = nil
     case .clone(let original, let copy):
       let disk: SimulatedHost.Disk = await world.hosts[original]?.disk ?? SimulatedHost.Disk()
       await world.changeDisk(of: copy) { $0 = disk }

@@ -38,7 +38,9 @@ extension SequenceRunner {
         isSnapshot
         ? await world.snapshotMarks(on: host) : await world.marks(on: host, stoppedAt: stamp)
     }
-    let (previous, before, id) = (kept, unfinished, try? owner.state.etcd().identity.id)
+    let previous = kept
+    let before = unfinished
+    let id = try? owner.state.etcd().identity.id
     let isRepeat = interrupted == command && (command != .restoreBackup || marks == restoring)
     kept = []
     let outcome = await up(step ?? .run(command, killedAfter: nil), faults, command)
@@ -49,12 +51,16 @@ extension SequenceRunner {
       if isRepeat, let before, before.phase != .stopped {
         violate(.repeatsKeepWrites, "\(command)")
       }
-      (interrupted, restoring) = (command.withoutAgain, marks ?? [])
+      interrupted = command.withoutAgain
+      restoring = marks ?? []
     } else if before == nil {
       return outcome
     }
     forgotten.formUnion(Simulation.hosts.filter { roles[$0] == nil })
-    if unfinished?.phase != .stopped { (kept, hasOldKeys) = (restoring, false) }
+    if unfinished?.phase != .stopped {
+      kept = restoring
+      hasOldKeys = false
+    }
     if unfinished == nil { interrupted = nil }
     if outcome == .applied, let cluster {
       await world.checkData(on: cluster.hosts(with: .etcd).map(\.name), has: kept)
@@ -66,7 +72,8 @@ extension SequenceRunner {
   /// Runs `--dry-run` or `--undo`, after which the cluster need not match the spec.
   mutating func withoutRestoring(_ command: Command, _ faults: World.Faults, as step: Step) async {
     guard let cluster, command != .dryRun(.restoreBackup) || owner.backup != nil else { return }
-    let (before, record) = (await world.state, try? owner.state.read())
+    let before = await world.state
+    let record = try? owner.state.read()
     let hadValidation = await world.hosts.values.contains { !$0.disk.validations.isEmpty }
     let wasStopped = unfinished?.phase == .stopped
     await world.begin(with: faults, spec: cluster.hosts)

@@ -83,7 +83,10 @@ struct SimulatedEtcd: Equatable {
     var etcd = Self(bootstrapping: "\(name)=\(url)", token: token, number: number)
     etcd.started = [etcd.lastID]
     etcd.acknowledged = acknowledged
-    (etcd.objects, etcd.applied, etcd.pods, etcd.budget) = (objects, applied, pods, budget)
+    etcd.objects = objects
+    etcd.applied = applied
+    etcd.pods = pods
+    etcd.budget = budget
     etcd.secrets = secrets
     etcd.marks = marks
     etcd.announced = announced

@@ -77,12 +77,15 @@ enum SimulatedRendering {
         cluster.hosts[index].system = SystemSpec()
         cluster.hosts[index].taints = []
       }
-      (cluster.manifests, cluster.charts, cluster.upgrade) = ([], [], UpgradeSpec())
+      cluster.manifests = []
+      cluster.charts = []
+      cluster.upgrade = UpgradeSpec()
       self.cluster = cluster
       var host = context.host
       files = host.system.files.compactMap(\.from).map { try? context.userFiles.bytes(of: $0) }
       host.system = SystemSpec()
-      (self.host, scope) = (host, context.scope)
+      self.host = host
+      scope = context.scope
       paths = context.facts.paths
       var pki = context.pki
       let suffix = "@\(context.host.name)"

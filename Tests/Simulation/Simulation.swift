@@ -148,7 +148,8 @@ package enum Simulation {
         guard again.worst == whole.result.worst, again.symptom == whole.result.symptom else {
           continue
         }
-        (finding.steps, finding.result) = (fewer, again)
+        finding.steps = fewer
+        finding.result = again
       }
     }
     if getenv("SHOW") != nil {

@@ -161,14 +161,17 @@ extension World {
 
   /// Forgets the warnings and the plans of previous runs.
   func beginRun(_ expected: Expectation) {
-    (leftBehind, hasMatched, expectation) = ([], false, expected)
+    leftBehind = []
+    hasMatched = false
+    expectation = expected
   }
 
   /// Notes what a run has left out or over.
   func note(_ outcome: ApplyOperation.Outcome?) {
     switch outcome {
     case .unchanged(_, _, let left), .applied(_, _, let left):
-      (leftBehind, hasMatched) = (Set(left.leftovers.compactMap(\.host)), left.summary == nil)
+      leftBehind = Set(left.leftovers.compactMap(\.host))
+      hasMatched = left.summary == nil
     case .declined, nil: break
     }
   }

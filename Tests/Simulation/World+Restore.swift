@@ -167,7 +167,9 @@ extension World {
   private func setAside(on name: String, stamp: String) {
     guard var disk = hosts[name]?.disk, let data = disk.member else { return }
     if etcds[data.cluster].stamp != stamp, disk.undo?.member == nil { disk.undo?.member = data }
-    (disk.aside, disk.member, disk.replaced) = (data, nil, disk.replaced + [data])
+    disk.aside = data
+    disk.member = nil
+    disk.replaced = disk.replaced + [data]
     hosts[name]?.disk = disk
   }
 
@@ -177,12 +179,14 @@ extension World {
       for previous in etcds[index].predecessors where etcds[previous].stamp != undo.stamp {
         etcds[previous].isReplaced = false
       }
-      (etcds[index].isReplaced, etcds[index].tookOver) = (true, [:])
+      etcds[index].isReplaced = true
+      etcds[index].tookOver = [:]
       if hosts[name]?.disk.member?.cluster == index { setAside(on: name, stamp: undo.stamp) }
     }
     guard var disk = hosts[name]?.disk else { return }
     if disk.member == nil, let data = undo.member {
-      (disk.member, disk.aside) = (data, nil)
+      disk.member = data
+      disk.aside = nil
       disk.undo?.member = nil
       disk.replaced.removeAll { $0 == data }
     }

@@ -16,7 +16,8 @@ package struct RealSOPS: Sendable {
 
   package init() async throws {
     let directory = try Scratch()
-    let (keygen, key) = ("\(Self.binaries)/age-keygen", "\(directory.path)/key")
+    let keygen = "\(Self.binaries)/age-keygen"
+    let key = "\(directory.path)/key"
     try await Command.run(keygen, "-o", key)
     recipient = String(try await Command.run(keygen, "-y", key).output.dropLast())
     let script =

@@ -53,7 +53,8 @@ struct SOPS {
     }
     let directory = try PrivateDirectory()
     defer { withExtendedLifetime(directory) {} }
-    let (input, log) = ("\(directory.path)/encrypted", "\(directory.path)/log")
+    let input = "\(directory.path)/encrypted"
+    let log = "\(directory.path)/log"
     // Git may have changed the line ends, which sops does not accept in every format.
     try directory.write(text.replacing("\r\n", with: "\n"), to: input)
     // A .sops.yaml of the working directory could change the indentation, and so a host's file.
@@ -127,7 +128,8 @@ struct SOPS {
     func list(_ texts: [String]) -> [UnsafeMutablePointer<CChar>?] {
       texts.map { (text: String) -> UnsafeMutablePointer<CChar>? in strdup(text) } + [nil]
     }
-    let (arguments, variables) = (list(words), list(environment.map { "\($0.key)=\($0.value)" }))
+    let arguments = list(words)
+    let variables = list(environment.map { "\($0.key)=\($0.value)" })
     defer { for text in arguments + variables { free(text) } }
     var child: pid_t = 0
     let code = posix_spawn(&child, words[0], &actions, &attributes, arguments, variables)

@@ -20,11 +20,14 @@ package struct ClusterDNS: Sendable, Equatable {
   package init(host: IPAddress, vpcNetworks: [CIDR]) {
     let ten = CIDR(base: IPAddress(raw: 10 << 24), prefix: 8)
     if let network = vpcNetworks.first(where: { ten.overlaps($0) }) {
-      (address, source) = (Self.inside, "fallback: the VPC's network \(network) lies in \(ten)")
+      address = Self.inside
+      source = "fallback: the VPC's network \(network) lies in \(ten)"
     } else if ten.contains(host) {
-      (address, source) = (Self.inside, "fallback: the host's address \(host) is in \(ten)")
+      address = Self.inside
+      source = "fallback: the host's address \(host) is in \(ten)"
     } else {
-      (address, source) = (Self.outside, "fallback: the host's address \(host) is not in \(ten)")
+      address = Self.outside
+      source = "fallback: the host's address \(host) is not in \(ten)"
     }
   }
 

@@ -6,7 +6,8 @@ package enum Hex {
 
   /// Returns two digits for each byte.
   package static func encode(_ bytes: some Sequence<UInt8>) -> String {
-    let (bytes, digits) = (Array(bytes), digits)
+    let bytes = Array(bytes)
+    let digits = digits
     return String(unsafeUninitializedCapacity: 2 * bytes.count) { text in
       for index in bytes.indices {
         text[2 * index] = digits[Int(bytes[index] >> 4)]

@@ -150,7 +150,8 @@ extension IPAddress {
     func mask(_ bits: Int) -> UInt64 {
       bits <= 0 ? 0 : bits >= 64 ? .max : .max << UInt64(64 - bits)
     }
-    let (first, second) = (mask(kept), mask(kept - 64))
+    let first = mask(kept)
+    let second = mask(kept - 64)
     return last
       ? Self(family, high: high | ~first, low: low | ~second)
       : Self(family, high: high & first, low: low & second)

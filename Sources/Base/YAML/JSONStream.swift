@@ -28,7 +28,8 @@ struct JSONStream {
   }
 
   private mutating func rewrite() -> Bool {
-    var (objects, lineStart) = (0, true)
+    var objects = 0
+    var lineStart = true
     var owesLine = false
     while index < count {
       switch text[index] {
@@ -39,7 +40,8 @@ struct JSONStream {
         if objects > 0 { copy.replace(index..<index, with: lineStart ? "--- " : "\n--- ") }
         owesLine = owesLine || !lineStart
         guard object(owesLine: &owesLine) else { return false }
-        (objects, lineStart) = (objects + 1, false)
+        objects = objects + 1
+        lineStart = false
       default: return false
       }
       index += 1

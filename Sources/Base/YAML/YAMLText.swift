@@ -36,7 +36,8 @@ struct YAMLText {
     guard let base = text.baseAddress else { return [] }
     var copy = EditedCopy(of: text)
     let count = text.count
-    var (start, line) = (0, 1)
+    var start = 0
+    var line = 1
     func has(_ prefix: StaticString) -> Bool {
       let length = prefix.utf8CodeUnitCount
       return count - start >= length && memcmp(base + start, prefix.utf8Start, length) == 0
@@ -89,11 +90,13 @@ struct YAMLText {
   /// line's offset.
   private func lineStart(_ isWanted: (Int, Int) -> Bool) -> (line: Int, offset: Int) {
     bytes.withUnsafeBytes { text in
-      var (line, start) = (1, 0)
+      var line = 1
+      var start = 0
       while let base = text.baseAddress, let end = memchr(base + start, 0x0A, text.count - start) {
         let next = UnsafeRawPointer(end) - base + 1
         if isWanted(line, next) { break }
-        (line, start) = (line + 1, next)
+        line = line + 1
+        start = next
       }
       return (line, start)
     }

@@ -65,7 +65,8 @@ package struct EncryptedFile: Sendable {
   /// Encrypts the file `source` to this path, so that the passphrase of `key` decrypts it.
   /// - Throws: `Failure` (`state`) if a file cannot be read or written.
   package func write(_ source: String, key: Key) throws {
-    let (header, fileKey) = (key.header, SymmetricKey(data: key.bytes))
+    let header = key.header
+    let fileKey = SymmetricKey(data: key.bytes)
     let nonce = SymmetricKey(size: .bits128).data
     let key = AgeHeader.key(from: fileKey, salt: nonce, info: "payload")
     try copy(from: source, to: path) { input, output in

@@ -137,7 +137,8 @@ extension Chart {
   var withoutSecrets: Chart? {
     guard !decrypted.isEmpty else { return nil }
     var chart = self
-    (chart.values, chart.decrypted) = (placeholders, [])
+    chart.values = placeholders
+    chart.decrypted = []
     return chart
   }
 

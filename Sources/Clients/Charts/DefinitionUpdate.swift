@@ -36,7 +36,8 @@ struct DefinitionUpdate: Sendable {
       guard Self.isExperimental(live), !Self.isExperimental(wanted.content) else { return .apply }
       versions = nil
     }
-    let (old, new) = (Self.schema(of: live), Self.schema(of: wanted.content))
+    let old = Self.schema(of: live)
+    let new = Self.schema(of: wanted.content)
     guard let lost = Self.field(of: old, missingIn: new) else {
       guard let versions, old != new else { return .apply }
       return .keep("the cluster has \(versions.live), and the chart \(versions.wanted)")
@@ -130,7 +131,9 @@ extension DefinitionUpdate {
       guard KindDefinition(object) != nil, !taken.contains(object.identity) else { return nil }
       return DefinitionUpdate(chart: chart, wanted: object, live: try await read(object))
     }
-    var (selected, kept, faults) = ([APIObject](), [String](), [Failure]())
+    var selected: [APIObject] = []
+    var kept: [String] = []
+    var faults: [Failure] = []
     for (object, update) in zip(objects, updates) {
       switch update?.verdict ?? .apply {
       case .apply: selected.append(update?.marked(isDue: isDue) ?? object)

@@ -67,7 +67,8 @@ struct GeneratedValues {
 
   private mutating func add(_ text: Text) {
     guard kept[text.first] == nil else { return }
-    var (first, second) = (text.first, text.second)
+    var first = text.first
+    var second = text.second
     for source in sources.reversed() where !source.first.isEmpty && !source.second.isEmpty {
       first.replace(source.first, with: source.kept)
       second.replace(source.second, with: source.kept)

@@ -148,7 +148,8 @@ struct PresetUpgradeCheck: Sendable {
           + "{name: \(release.name), version: VERSION}"
       )
     }
-    let (low, high) = (min(old, new).minor, max(old, new).minor)
+    let low = min(old, new).minor
+    let high = max(old, new).minor
     guard release.needsEveryMinor, low.major == high.major, high.minor - low.minor > 1 else {
       return
     }

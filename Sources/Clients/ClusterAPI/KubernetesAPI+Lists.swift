@@ -54,7 +54,8 @@ extension KubernetesAPI {
       if reply.status == 404 { return ([], nil) }
       // The API server keeps the state of a list for some minutes only.
       if reply.status == 410, !rest.isEmpty, restarts < Self.restartLimit {
-        (items, rest) = ([], "")
+        items = []
+        rest = ""
         restarts += 1
         continue
       }

@@ -238,7 +238,8 @@ package struct NodeStatus: Sendable, Equatable, Codable {
     isSchedulable = node["spec"]?["unschedulable"]?.bool != true
     taints = Set(
       (node["spec"]?["taints"]?.array ?? []).compactMap { taint in
-        let (key, effect) = (taint["key"]?.string ?? "", taint["effect"]?.string ?? "")
+        let key = taint["key"]?.string ?? ""
+        let effect = taint["effect"]?.string ?? ""
         // Kubernetes itself sets these taints while a node is unhealthy.
         guard effect != "PreferNoSchedule", !key.hasPrefix("node.kubernetes.io/") else {
           return nil

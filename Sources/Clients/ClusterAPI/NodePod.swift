@@ -96,7 +96,8 @@ package struct NodePod: Sendable, Equatable {
 
   /// Reads a Pod object.
   package init(_ pod: JSONValue) {
-    let (metadata, spec) = (pod["metadata"], pod["spec"])
+    let metadata = pod["metadata"]
+    let spec = pod["spec"]
     name = metadata?["name"]?.string ?? ""
     uid = metadata?["uid"]?.string ?? ""
     namespace = metadata?["namespace"]?.string ?? ""

@@ -34,7 +34,9 @@ package struct NodeWatch: Sendable {
 
   /// Reads the changes since `start`; returns false if the server no longer has them.
   private mutating func follow(_ start: String, _ api: KubernetesAPI) async throws -> Bool {
-    var (watch, isValid, hasChanged) = (self, true, false)
+    var watch = self
+    var isValid = true
+    var hasChanged = false
     let status = try await api.client.lines(
       "GET",
       "/api/v1/nodes?watch=1&timeoutSeconds=\(Self.seconds)&resourceVersion=\(start.percentEncoded)",

@@ -47,7 +47,8 @@ package struct OpenWatches: Sendable, Equatable {
   /// A higher count differs too, because new watches could hide missing ones.
   package func difference(from previous: OpenWatches) -> String? {
     for resource in Self.resources {
-      let (now, before) = (counts[resource] ?? 0, previous.counts[resource] ?? 0)
+      let now = counts[resource] ?? 0
+      let before = previous.counts[resource] ?? 0
       if now != before { return "\(now) watches of \(resource) instead of \(before)" }
     }
     return nil

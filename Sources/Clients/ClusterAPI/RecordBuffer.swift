@@ -25,7 +25,8 @@ struct RecordBuffer {
 
   /// Returns the records that `chunk` completes, without newlines at their ends.
   mutating func append(_ chunk: [UInt8]) -> [ArraySlice<UInt8>] {
-    var (start, index) = (0, rest.count)
+    var start = 0
+    var index = rest.count
     let bytes = rest + chunk
     var records: [ArraySlice<UInt8>] = []
     while index < bytes.count {

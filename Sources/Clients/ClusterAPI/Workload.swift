@@ -59,7 +59,9 @@ package struct Workload: Sendable, Equatable {
 
   /// Reads an item of a list, which does not name its kind.
   package init(_ object: JSONValue, _ kind: Kind) {
-    let (metadata, spec, status) = (object["metadata"], object["spec"], object["status"])
+    let metadata = object["metadata"]
+    let spec = object["spec"]
+    let status = object["status"]
     func count(_ name: String) -> Int { min(max(status?[name]?.integer ?? 0, 0), 1 << 31) }
     let own: String = metadata?["name"]?.string ?? ""
     self.kind = kind
@@ -73,18 +75,21 @@ package struct Workload: Sendable, Equatable {
     path = "\(kind.path(in: namespace))/\(own.percentEncoded)"
     podLabels = (spec?["selector"]?["matchLabels"]?.object ?? [:]).compactMapValues(\.string)
     isObserved = count("observedGeneration") >= metadata?["generation"]?.integer ?? 0
-    var (replicas, newest): (Int, Int) = (
-      max(spec?["replicas"]?.integer ?? 1, 0), count("updatedReplicas")
-    )
+    var replicas: Int = max(spec?["replicas"]?.integer ?? 1, 0)
+    var newest: Int = count("updatedReplicas")
     switch kind {
     case .deployment, .replicaSet:
-      (created, available) = (count("replicas"), count("availableReplicas"))
+      created = count("replicas")
+      available = count("availableReplicas")
     case .statefulSet:
-      (created, available) = (count("replicas"), count("readyReplicas"))
+      created = count("replicas")
+      available = count("readyReplicas")
       if status?["currentRevision"] == status?["updateRevision"] { newest = created }
     case .daemonSet:
-      (created, available) = (count("currentNumberScheduled"), count("numberAvailable"))
-      (replicas, newest) = (count("desiredNumberScheduled"), count("updatedNumberScheduled"))
+      created = count("currentNumberScheduled")
+      available = count("numberAvailable")
+      replicas = count("desiredNumberScheduled")
+      newest = count("updatedNumberScheduled")
     }
     wanted = metadata?["deletionTimestamp"] == nil ? replicas : 0
     updated = isObserved ? newest : 0

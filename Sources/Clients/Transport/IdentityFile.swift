@@ -67,7 +67,8 @@ package struct IdentityFile: Sendable {
     if isShared { return ("other users have access to it", "run: chmod 600 \(file)") }
     guard text.contains("-----END ") else { return ("it is truncated", Self.copyAgain) }
     // The older formats are read by OpenSSL, which is more lenient.
-    let (first, last) = ("-----BEGIN OPENSSH PRIVATE KEY-----", "-----END OPENSSH PRIVATE KEY-----")
+    let first = "-----BEGIN OPENSSH PRIVATE KEY-----"
+    let last = "-----END OPENSSH PRIVATE KEY-----"
     guard text.contains(first) else { return nil }
     if bytes.starts(with: [0xEF, 0xBB, 0xBF]) {
       return ("it begins with a byte order mark", "save it as UTF-8 without a byte order mark")

@@ -23,7 +23,12 @@ struct SpecBuilder {
 
     /// Sets the value; an empty mapping leaves the existing value unchanged.
     func set(_ value: JSONValue) {
-      if value != [:] { (whole, keys, members, items) = (value, [], [:], []) }
+      if value != [:] {
+        whole = value
+        keys = []
+        members = [:]
+        items = []
+      }
     }
 
     /// Returns a member or an item, which it adds if necessary.
@@ -43,7 +48,8 @@ struct SpecBuilder {
         members[key] = new
         return new
       case .index(let index):
-        (keys, members) = ([], [:])
+        keys = []
+        members = [:]
         if index >= items.count { items.append(Part()) }
         return items[min(index, items.count - 1)]
       }

@@ -32,7 +32,8 @@ enum SpecText {
   ) -> (lines: [String], hasComment: Bool) {
     var hasComment: Bool = false
     let members: [String] = value.entries.flatMap { key, inner -> [String] in
-      let (start, place) = ("\(indent)\(JSONValue.string(key).flow):", "\(path).\(key)")
+      let start = "\(indent)\(JSONValue.string(key).flow):"
+      let place = "\(path).\(key)"
       let line: String = "\(start) \(inner.flow)"
       if let comment = comments.first(where: { place.hasSuffix(".\($0.key)") })?.value {
         hasComment = true

@@ -26,8 +26,10 @@ package enum ApplyResult: Sendable, Equatable {
     package var breaksSchema: Bool
 
     package init(status: Int, message: String, field: String? = nil, breaksSchema: Bool = false) {
-      (self.status, self.message) = (status, message)
-      (self.field, self.breaksSchema) = (field, breaksSchema)
+      self.status = status
+      self.message = message
+      self.field = field
+      self.breaksSchema = breaksSchema
     }
 
     /// Whether the object's namespace or kind does not exist (yet).

@@ -37,7 +37,8 @@ private struct Lines: Sendable, Equatable {
     case .scalar: break
     case .sequence(let items): parts = items.map { Lines($0) }
     case .mapping(let entries):
-      (keys, parts) = (entries.map { $0.key }, entries.map { Lines($0.value) })
+      keys = entries.map { $0.key }
+      parts = entries.map { Lines($0.value) }
     }
   }
 

@@ -13,7 +13,8 @@ package struct NonSecretLines: Sendable, Equatable {
 
     /// A flag in `path` is the argument before the value, not a field.
     init(_ text: Substring, at path: [String]) {
-      (self.text, self.path) = (text, path.filter { !$0.hasPrefix("--") })
+      self.text = text
+      self.path = path.filter { !$0.hasPrefix("--") }
     }
 
     /// Whether the line identifies the object, or Kubewright has added it.

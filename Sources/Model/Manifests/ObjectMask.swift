@@ -68,7 +68,8 @@ struct ObjectMask {
   }
 
   private func members(_ pair: Pair, _ wanted: JSONValue?, _ path: [String]) -> Pair {
-    var (old, new) = (pair.old?.object ?? [:], pair.new?.object ?? [:])
+    var old = pair.old?.object ?? [:]
+    var new = pair.new?.object ?? [:]
     let whole = pair.new ?? pair.old ?? .null
     for key in Set(old.keys).union(new.keys) {
       // Other clients may have put anything into the fields that the spec leaves alone.
@@ -85,13 +86,17 @@ struct ObjectMask {
 
   /// Pairs each item with an equal item, an item of the same name, or else an unmatched item.
   private func items(_ pair: Pair, _ wanted: JSONValue?, _ path: [String]) -> Pair {
-    let (before, after, own) = (pair.old?.array ?? [], pair.new?.array ?? [], wanted?.array ?? [])
+    let before = pair.old?.array ?? []
+    let after = pair.new?.array ?? []
+    let own = wanted?.array ?? []
     func place(_ index: Int, in list: [JSONValue]) -> [String] {
       // The value of a flag may be the next argument.
       let flag = index > 0 ? list[index - 1].string ?? "" : ""
       return flag.hasPrefix("--") && !flag.contains("=") ? path + [flag] : path
     }
-    var (old, new, left) = (before, after, Array(before.indices))
+    var old = before
+    var new = after
+    var left = Array(before.indices)
     for (index, item) in after.enumerated() {
       let here = place(index, in: after)
       let alike = left.filter {

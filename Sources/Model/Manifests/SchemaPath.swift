@@ -8,9 +8,12 @@ package enum SchemaPath {
   ///
   /// `.spec.containers[name="web"].imag: …` becomes `spec.containers[0].imag`.
   package static func field(at text: Substring, in object: JSONValue) -> String {
-    var (rest, value, path) = (text, object, "")
+    var rest = text
+    var value = object
+    var path = ""
     while let next = member(at: rest, of: value) ?? item(at: rest, of: value) {
-      (rest, value) = (next.rest, next.value)
+      rest = next.rest
+      value = next.value
       path += next.name
     }
     return String(path.drop { $0 == "." })

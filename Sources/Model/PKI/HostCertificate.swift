@@ -21,7 +21,8 @@ package struct HostCertificate: Sendable {
   /// - Throws: `Failure` (`invalidInput`) if a file is missing or damaged, if the key belongs to
   ///   another certificate, or if the certificate is not valid at `now`.
   package init(of host: String, in directory: String, now: Date = Date()) throws {
-    let (path, keyPath) = ("\(directory)/\(host).crt", "\(directory)/\(host).key")
+    let path = "\(directory)/\(host).crt"
+    let keyPath = "\(directory)/\(host).key"
     func fault(_ what: String, _ remedy: String) -> Failure {
       Failure(.invalidInput, host: host, what, remedy: remedy)
     }
@@ -29,7 +30,8 @@ package struct HostCertificate: Sendable {
       if let bytes = try PKIFiles.readNamed(path) { return bytes }
       throw fault("\(path) is missing", "save the host's certificate and its key in \(directory)")
     }
-    let (text, secret) = (try read(path), try read(keyPath))
+    let text = try read(path)
+    let secret = try read(keyPath)
     guard let certificate = try? ParsedCertificate(pem: text) else {
       throw fault(
         "\(path) is not one certificate in PEM",

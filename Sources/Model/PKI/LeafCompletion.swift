@@ -157,7 +157,8 @@ extension PKIRun {
   }
 
   private mutating func sign(_ leaves: [KeyedLeaf]) async throws -> [Credential] {
-    let (settings, issuance) = (cluster.pki, issuance)
+    let settings = cluster.pki
+    let issuance = issuance
     let certificates = try await leaves.concurrentMap { leaf in
       try Self.making(leaf.request.name) {
         try leaf.pending.authority.sign(

@@ -32,8 +32,11 @@ package struct RecoveredKeys: Sendable {
     encryptionKeys: [EncryptionKey],
     leaves: [LeafName: Credential]
   ) {
-    (self.owner, self.authorities, self.leaves) = (owner, authorities, leaves)
-    (self.tokenKey, self.encryptionKeys) = (tokenKey, encryptionKeys)
+    self.owner = owner
+    self.authorities = authorities
+    self.leaves = leaves
+    self.tokenKey = tokenKey
+    self.encryptionKeys = encryptionKeys
     self.acceptedTokenKeys = acceptedTokenKeys
   }
 }

@@ -12,7 +12,9 @@ package struct AvailableKeys: Sendable, Equatable {
   package var authorities: Set<Digest>
 
   package init(active: Set<String>, retired: Set<String> = [], authorities: Set<Digest> = []) {
-    (self.active, self.retired, self.authorities) = (active, retired, authorities)
+    self.active = active
+    self.retired = retired
+    self.authorities = authorities
   }
 }
 

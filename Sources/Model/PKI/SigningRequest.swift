@@ -126,7 +126,8 @@ package struct SigningRequest: Sendable {
 
 extension SigningRequest.Signer {
   fileprivate func rules(_ request: SigningRequest.Content) -> [(holds: Bool, reason: String)] {
-    let (subject, names) = (request.subject, request.alternativeNames)
+    let subject = request.subject
+    let names = request.alternativeNames
     let purpose = self == .kubeletServing ? "server auth" : "client auth"
     let needed: Set = self == .client ? [purpose] : [purpose, "digital signature"]
     let allowed = needed.union(["digital signature", "key encipherment"])

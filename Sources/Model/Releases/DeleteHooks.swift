@@ -58,7 +58,8 @@ package struct DeleteHooks: Sendable {
     for event in Event.allCases {
       let hooks = try list(event.rawValue).map { content -> APIObject in
         var hook = APIObject(content, reason: "The spec no longer has the chart \(chart.name).")
-        (hook.passwords, hook.generated) = (passwords, generated)
+        hook.passwords = passwords
+        hook.generated = generated
         // Hooks should not outlive the release, but a volume may still need a key from the
         // installation.
         let mayStay = hook.isKept || hook.isSecret && !hook.isUnusedHook

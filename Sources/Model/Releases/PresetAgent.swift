@@ -11,7 +11,9 @@ package struct PresetAgent: Sendable {
   let version: KubernetesVersion?
 
   package init(namespace: String, name: String, version: KubernetesVersion?) {
-    (self.namespace, self.name, self.version) = (namespace, name, version)
+    self.namespace = namespace
+    self.name = name
+    self.version = version
   }
 
   package var path: String { "/apis/apps/v1/namespaces/\(namespace)/daemonsets/\(name)" }

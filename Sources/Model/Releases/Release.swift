@@ -74,7 +74,8 @@ package struct Release: Sendable {
       guard case .due(let operation) = state else { return [] }
       return Hook.all(for: "\(time)-\(operation.rawValue)", in: hooks, digest: digest)
     }
-    (hooksBefore, hooksAfter) = (due("pre"), due("post"))
+    hooksBefore = due("pre")
+    hooksAfter = due("post")
   }
 
   package var isDue: Bool { state == .due(state.operation) }

@@ -68,11 +68,13 @@ struct UserSettings {
   /// Returns the spec key that sets a field, given the names of all its levels.
   func key(ofField levels: [String], of kind: ConfigKind) -> String? {
     // A list counts as one value, including all its items.
-    var (value, keys) = (patch(for: kind), [String]())
+    var value = patch(for: kind)
+    var keys: [String] = []
     for level in levels {
       guard case .object = value else { break }
       guard let inner = value[level] else { return nil }
-      (value, keys) = (inner, keys + [level])
+      value = inner
+      keys = keys + [level]
     }
     if keys.first == "featureGates" { return Self.gatesKey }
     return switch kind {
@@ -108,7 +110,8 @@ struct UserSettings {
   }
 
   private func inSpec(for component: String) -> (flags: FlagValues, key: (String) -> String)? {
-    let (plane, host) = (cluster.controlPlane, context.host)
+    let plane = cluster.controlPlane
+    let host = context.host
     return switch KubernetesComponent(rawValue: component) {
     case .apiServer: (plane.apiServerFlags, { "spec.controlPlane.apiServer.flags.\($0)" })
     case .controllerManager:

@@ -26,7 +26,8 @@ extension Evidence {
   /// Only the first broken finding about a host gets its differences and its last resort.
   func completing(_ findings: [Finding]) -> [Finding] {
     let byName: [String: HostEvidence] = Dictionary(hosts.map { ($0.name, $0) }) { $1 }
-    var (described, rebuilt): (Set<String>, Set<String>) = ([], [])
+    var described: Set<String> = []
+    var rebuilt: Set<String> = []
     return addingBlocks(to: findings).compactMap { found -> Finding? in
       var finding: Finding = checkingRemedies(of: found)
       guard finding.severity == .broken else {

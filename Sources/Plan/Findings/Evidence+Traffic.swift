@@ -41,7 +41,8 @@ extension Evidence {
   func addingBlocks(to findings: [Finding]) -> [Finding] {
     guard let index = findings.firstIndex(where: mayBeBlocked) else { return findings }
     let subnets: [CIDR] = hosts.flatMap { $0.node?.subnets ?? [] }
-    var (all, others): ([Finding], [Finding]) = (findings, [])
+    var all: [Finding] = findings
+    var others: [Finding] = []
     for host in hosts {
       let blocks: [TrafficBlock] = Array(
         TrafficBlock.all(in: host.changes.network, of: cluster, subnets: subnets).prefix(3)

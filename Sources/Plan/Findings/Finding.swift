@@ -48,14 +48,17 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     remedies: [String?],
     assuming premises: [String: RemedyPrecondition] = [:]
   ) {
-    (self.severity, self.subject, host) = (severity, subject, subject.host)
+    self.severity = severity
+    self.subject = subject
+    host = subject.host
     self.what = TerminalText.escape(what)
     self.evidence = evidence.flatMap { $0.split(separator: "\n") }.map(Self.line)
     self.repair = repair.map { TerminalText.escape($0) }
     self.premises = premises.merging(self.repair.map { [$0: .upRepairs] } ?? [:]) { $1 }
     self.remedies = ([repair] + remedies).compactMap(\.self).flatMap { $0.split(separator: "\n  ") }
       .map { TerminalText.escape(String($0)) }
-    (self.log, self.explains) = (log, explains)
+    self.log = log
+    self.explains = explains
   }
 
   /// Creates a finding from an error's text.

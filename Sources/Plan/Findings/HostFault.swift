@@ -12,7 +12,10 @@ package struct HostFault: Sendable, Equatable {
   package var isPassing: Bool = false
 
   package init(rule: String, what: String, part: String, parts: [String]) {
-    (self.rule, self.what, self.part, self.parts) = (rule, what, part, parts)
+    self.rule = rule
+    self.what = what
+    self.part = part
+    self.parts = parts
   }
 }
 
@@ -45,7 +48,8 @@ extension Evidence {
   private func fault(_ rule: String, _ what: String, _ parts: [Subsystem], on host: String)
     -> HostFault
   {
-    var (all, open): (Set<Subsystem>, [Subsystem]) = ([], parts)
+    var all: Set<Subsystem> = []
+    var open: [Subsystem] = parts
     while let part = open.popLast() {
       if all.insert(part).inserted { open += part.dependents(in: cluster) }
     }

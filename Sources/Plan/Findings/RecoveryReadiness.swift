@@ -75,7 +75,9 @@ package struct RecoveryReadiness: Sendable, Equatable {
     copyHasKeys = newest?.hasKeys
     backup = backupTime.map(LastEvent.at) ?? .unknown
     self.hasCopyCommand = hasCopyCommand
-    (self.keys, self.folder, self.now) = (keys, folder, now)
+    self.keys = keys
+    self.folder = folder
+    self.now = now
   }
 
   /// One line for people.

@@ -21,7 +21,9 @@ package struct PlannedChanges: Sendable {
   let hasObjects: Bool
 
   package init(hosts: [String], skipped: [String], hasObjects: Bool) {
-    (self.hosts, self.skipped, self.hasObjects) = (Set(hosts), Set(skipped), hasObjects)
+    self.hosts = Set(hosts)
+    self.skipped = Set(skipped)
+    self.hasObjects = hasObjects
   }
 
   func reach(_ part: Subsystem) -> Bool {

@@ -54,7 +54,8 @@ extension Evidence {
 
   /// The findings about broken parts, then advice, without the consequences of earlier findings.
   private var causes: [Finding] {
-    var (shown, broken) = ([Finding](), Set<Subsystem>())
+    var shown = [Finding]()
+    var broken = Set<Subsystem>()
     func mark(_ part: Subsystem) {
       guard broken.insert(part).inserted else { return }
       for dependent in part.dependents(in: cluster) { mark(dependent) }

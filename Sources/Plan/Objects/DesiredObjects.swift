@@ -159,7 +159,8 @@ package struct DesiredObjects: Sendable {
     }
     for chart in charts {
       var change = ObjectChange.unknown(chart.title)
-      (change.chart, change.isAwaited) = (chart.release, chart.waits)
+      change.chart = chart.release
+      change.isAwaited = chart.waits
       later.append(change)
     }
     changes[.addons, default: []] += later

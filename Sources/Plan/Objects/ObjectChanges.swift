@@ -59,7 +59,9 @@ extension [ObjectChange] {
     else { return }
     let next: ObjectChange = self[place]
     var line: ObjectChange = remove(at: from)
-    (line.chart, line.isAwaited, line.followsRollouts) = (next.chart, next.isAwaited, false)
+    line.chart = next.chart
+    line.isAwaited = next.isAwaited
+    line.followsRollouts = false
     line.turn = next.turn == .nextPlan ? .nextPlan : .earlyRemovals
     line.note = TerminalText.escape("first, because \(next.name) needs \(resource)")
     insert(line, at: place)
@@ -68,7 +70,8 @@ extension [ObjectChange] {
   func made(in turn: ObjectChange.Phase, by release: Release? = nil) -> Self {
     map { change in
       var change = change
-      (change.turn, change.chart) = (turn, release?.spec.release ?? change.chart)
+      change.turn = turn
+      change.chart = release?.spec.release ?? change.chart
       if let release { change.isAwaited = release.spec.waits }
       return change
     }
@@ -100,7 +103,8 @@ extension ObjectChange {
       summary: "the next plan shows whether it changes",
       reason: "That depends on the cluster as this plan leaves it."
     )
-    (change.turn, change.parts) = (.nextPlan, [])
+    change.turn = .nextPlan
+    change.parts = []
     return change
   }
 
@@ -140,7 +144,8 @@ extension ObjectChange {
   }
 
   fileprivate static func completing(_ release: Release) -> Self {
-    let (spec, isNew) = (release.spec, release.state.operation == .install)
+    let spec = release.spec
+    let isNew = release.state.operation == .install
     let chart: String = spec.origin
     return ObjectChange(
       action: isNew ? .create : .update,

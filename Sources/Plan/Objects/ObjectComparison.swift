@@ -29,7 +29,10 @@ package struct ObjectComparison: Sendable {
     var lostClaims: [String]
 
     package init(object: APIObject, path: String, change: ObjectChange, lostClaims: [String] = []) {
-      (self.object, self.path, self.change, self.lostClaims) = (object, path, change, lostClaims)
+      self.object = object
+      self.path = path
+      self.change = change
+      self.lostClaims = lostClaims
     }
   }
 
@@ -78,7 +81,8 @@ package struct ObjectComparison: Sendable {
   ) {
     defer { add(outcomes, in: scope.compared.map(\.stage), tooNew: tooNew) }
     guard case .now(_, let charts) = scope.pruning, let handover = scope.handover else { return }
-    (unreadable, sharedClaims) = (orphans.unreadable, orphans.sharedClaims)
+    unreadable = orphans.unreadable
+    sharedClaims = orphans.sharedClaims
     warnings = unreadable.map(\.warning)
     chartRemoval = ChartRemoval(orphans, besides: scope.all, charts, handover)
     let jobs = scope.runs.stale(besides: scope.all).map {

@@ -54,7 +54,8 @@ package struct ObjectDryRun: Sendable {
     self.present = present
     // The record of a Job needs its content as it was rendered.
     guard let present, run == nil else { return }
-    (object, rendered) = (object.keepingIgnoredFields(of: present), object)
+    rendered = object
+    object = object.keepingIgnoredFields(of: present)
   }
 
   /// The dry run of the change itself.
@@ -114,7 +115,8 @@ package struct ObjectDryRun: Sendable {
   }
 
   private func matches(_ present: JSONValue, _ after: JSONValue) -> Bool {
-    let (live, applied) = (ObjectText.essence(of: present), ObjectText.essence(of: after))
+    let live = ObjectText.essence(of: present)
+    let applied = ObjectText.essence(of: after)
     guard isSettled else { return live == applied }
     return FieldOwners(of: present).operatorsExplain(live, insteadOf: applied)
   }

@@ -71,7 +71,10 @@ package struct StaleState: Sendable, Equatable {
   let unit: String
   let files: [String]
 
-  package init(of unit: String, files: [String]) { (self.unit, self.files) = (unit, files) }
+  package init(of unit: String, files: [String]) {
+    self.unit = unit
+    self.files = files
+  }
 
   /// The statements that come before the change.
   ///

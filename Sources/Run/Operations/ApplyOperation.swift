@@ -51,8 +51,12 @@ package struct ApplyOperation: Sendable {
     verifies: Bool,
     approval: Approval
   ) {
-    (self.session, self.intent, self.timeout) = (session, intent, timeout)
-    (self.scope, self.verifies, self.approval) = (scope, verifies, approval)
+    self.session = session
+    self.intent = intent
+    self.timeout = timeout
+    self.scope = scope
+    self.verifies = verifies
+    self.approval = approval
   }
 
   /// The run also discards the state of the workers `rebuilds`.
@@ -72,9 +76,11 @@ package struct ApplyOperation: Sendable {
       for: intent,
       in: progress.failedApplications.isEmpty ? scope : .infrastructure
     )
-    (observer.moved, observer.failed) = (progress.moved, progress.failedWorkers)
+    observer.moved = progress.moved
+    observer.failed = progress.failedWorkers
     observer.applicationFailures = progress.failedApplications
-    (observer.rebuilds, progress.rebuilds) = (previous.rebuilds, [])
+    observer.rebuilds = previous.rebuilds
+    progress.rebuilds = []
     observer.naming = await approval.naming
     let found = try await observer.observe()
     let history = SpecHistory(session: session)

@@ -129,7 +129,8 @@ package struct ClusterSession: Sendable {
   }
 
   mutating func distrust(_ hosts: Set<String>) {
-    (state.distrusted, stateReader.state.distrusted) = (hosts, hosts)
+    state.distrusted = hosts
+    stateReader.state.distrusted = hosts
   }
 
   /// Checks that `--rebuild` names only workers.

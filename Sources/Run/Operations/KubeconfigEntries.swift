@@ -46,7 +46,8 @@ struct KubeconfigEntries {
   /// Returns the first of these names that no entry has or refers to.
   func free(_ name: String) -> String {
     let taken = Set(["clusters", "users"].flatMap(entries).compactMap { $0["name"]?.text })
-    var (candidate, number) = (name, 1)
+    var candidate = name
+    var number = 1
     while taken.contains(candidate) || isUsedByOthers(candidate) {
       number += 1
       candidate = "\(name)-\(number)"

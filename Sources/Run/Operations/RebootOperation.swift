@@ -13,7 +13,9 @@ package struct RebootOperation: Sendable {
 
   /// `timeout` is the time limit of each wait.
   package init(_ session: ClusterSession, _ request: RebootRequest, timeout: Duration) {
-    (self.session, self.request, self.timeout) = (session, request, timeout)
+    self.session = session
+    self.request = request
+    self.timeout = timeout
   }
 
   /// Runs the plan if the user `agrees` to it.

@@ -91,7 +91,10 @@ package struct ResetOperation: Sendable {
       session.state.record(failedChecks: nil)
     }
     guard all else { return }
-    try session.state.update { ($0.unfinishedRun, $0.reboot) = (nil, nil) }
+    try session.state.update {
+      $0.unfinishedRun = nil
+      $0.reboot = nil
+    }
     // A new cluster must not trust the CAs of a lost directory.
     guard try session.state.read().recovery != nil, !elsewhere else { return }
     try session.stateReader.store.removeBorrowedLeaves()

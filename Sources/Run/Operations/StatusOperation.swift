@@ -135,7 +135,8 @@ package struct StatusOperation: Sendable {
     guard !(session.cluster.manages(.keys) ? state.hasAuthorities : state.exists) else {
       return nil
     }
-    let (path, up) = (session.state.path, "run `kubewright up`")
+    let path = session.state.path
+    let up = "run `kubewright up`"
     guard hosts.contains(where: \.runsKubernetes) else {
       return hosts.allSatisfy { $0.fault == nil }
         ? Failure(.state, "no cluster yet", remedy: up) : nil

@@ -45,7 +45,8 @@ struct ClientScript {
   /// Connects to the server pod on `node`, and asks it for this pod's address and for a large page.
   mutating func reach(_ node: String, at addresses: PerFamily<String>) {
     for (mark, address) in zip(PodReport.marks, addresses.all) {
-      let (page, peer) = (Self.url(address, ":8080/"), Self.url(address, ":8080/cgi-bin/peer"))
+      let page = Self.url(address, ":8080/")
+      let peer = Self.url(address, ":8080/cgi-bin/peer")
       tests.append(
         report(.pod(node: node), mark: mark, "fetch", page, node) + " && { "
           + report(.source(node: node), mark: mark, tries: min(tries, 5), "fetch", peer) + "; "

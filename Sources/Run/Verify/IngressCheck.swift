@@ -67,7 +67,8 @@ struct IngressCheck: Sendable {
 
   /// Returns the outermost address that the chart's values provide; nil if they provide none.
   private func findEntrance() async throws -> HTTPEndpoint? {
-    let (running, services) = try await (list("pods"), list("services"))
+    let running = try await list("pods")
+    let services = try await list("services")
     let remedy = "run `kubewright up`, and see `kubectl get -n traefik pods,services`"
     guard let pod = running.first(where: Self.isReady),
       let host = IPAddress(pod["status"]?["hostIP"]?.string ?? "")

@@ -65,7 +65,8 @@ struct FileSOPSRealBinaryTests {
   }
 
   @Test func errorsNameTheCauseButNoValue() async throws {
-    let (sops, other) = (try await RealSOPS(), try await RealSOPS())
+    let sops = try await RealSOPS()
+    let other = try await RealSOPS()
     let text = try await sops.encrypt("a: hunter2\n".utf8, as: "yaml")
     let keyless = #expect(throws: Failure.self) { try opened(text, as: "a", in: other.environment) }
     #expect(keyless?.why?.hasPrefix("sops has no key for it") == true)

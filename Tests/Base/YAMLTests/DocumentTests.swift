@@ -20,7 +20,8 @@ struct DocumentTests {
     ("[1]", "{a: 1}", "{a: 1}"),
   ])
   func valuesAndNodesMergeAlike(_ base: String, _ patch: String, _ merged: String) throws {
-    let (base, patch) = (try Self.node(base), try Self.node(patch))
+    let base = try Self.node(base)
+    let patch = try Self.node(patch)
     #expect(base.merging(patch).value.flow == merged)
     #expect(base.value.merging(patch.value).flow == merged)
   }

@@ -18,8 +18,12 @@ struct CredentialExample {
     config: String = "",
     credentials: String = ""
   ) {
-    (self.name, self.key, self.option) = (name, key, option)
-    (self.environment, self.config, self.credentials) = (environment, config, credentials)
+    self.name = name
+    self.key = key
+    self.option = option
+    self.environment = environment
+    self.config = config
+    self.credentials = credentials
   }
 
   private static func keys(_ id: String) -> String {

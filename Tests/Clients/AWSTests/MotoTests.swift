@@ -43,7 +43,9 @@ import Foundation
     let result = try await Command.run("python3", script, moto.endpoint.description)
     try #require(result.exitCode == 0, "\(result.error)")
     let words = result.output.split(whereSeparator: \.isWhitespace).map(String.init)
-    let (id, name, address) = (words[0], words[1], words[2])
+    let id = words[0]
+    let name = words[1]
+    let address = words[2]
     let imds = try await FakeAWS(
       [.init(method: "PUT", body: "tok")]
         + [

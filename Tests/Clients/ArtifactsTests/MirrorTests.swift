@@ -143,7 +143,8 @@ import Values
           sources: sources,
           progress: EventLog().sink
         )
-        let (first, second) = try await (one, other)
+        let first = try await one
+        let second = try await other
         #expect(first == second)
         #expect(upstream.requests.filter { $0.hasSuffix("/kubelet") }.count == 1)
       }

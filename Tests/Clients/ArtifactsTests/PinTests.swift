@@ -26,7 +26,8 @@ import Values
     async throws -> Digest?
   {
     var wanted: ArtifactRequest = request(.runc)
-    (wanted.pins, wanted.needs) = (pins, needs)
+    wanted.pins = pins
+    wanted.needs = needs
     let stored = try await site.store().ensure(wanted, sources: [.mirror(site.base)]) { _ in }
     return stored[.runc]?.digest
   }

@@ -47,7 +47,8 @@ import Values
   @Test func nodesPullImagesUnlessTheSpecAsksForBuiltOnes() async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(binary("kubelet"), as: "kubelet", version: "v1.36.3")
-      let (store, log) = (try upstream.store(), EventLog())
+      let store = try upstream.store()
+      let log = EventLog()
       let request = Self.wanted(.kubelet, .pause, .busybox)
       func names(_ sources: ArtifactSource...) async throws -> Set<ArtifactName> {
         Set(try await store.ensure(request, sources: sources, progress: log.sink).keys)
@@ -75,7 +76,8 @@ import Values
     try await FakeUpstream.with { upstream in
       let usual: KubernetesVersion = Catalog.standard.release(.etcdVersion, at: Self.recent.minor)
       try await Self.putEtcd("v3.6.8", on: upstream)
-      let (store, log) = (try upstream.store(), EventLog())
+      let store = try upstream.store()
+      let log = EventLog()
       func versions(etcd: KubernetesVersion? = nil) async throws -> [String] {
         try await store.ensure(
           Self.wanted(.etcd, .etcdctl, etcd: etcd),

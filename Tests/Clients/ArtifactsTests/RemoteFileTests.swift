@@ -122,7 +122,8 @@ import Values
         directory: directory,
         purpose: "seq"
       )
-      let (file, store) = ("\(directory)/file", ArtifactStore(cache: "\(directory)/cache"))
+      let file = "\(directory)/file"
+      let store = ArtifactStore(cache: "\(directory)/cache")
       let digest = try LocalFile.digest(of: file)
       let packed = try await store.packed(file, digest: digest, compressing: compressing)
       #expect(packed.isCompressed == compressing && packed.pieces.count == (compressing ? 2 : 5))

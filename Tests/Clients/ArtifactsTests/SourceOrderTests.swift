@@ -41,7 +41,8 @@ import Values
   func anotherReleaseIsNeverUsed(release: String, isRecorded: Bool) async throws {
     try await FakeUpstream.with { upstream in
       try upstream.put(Self.kubelet(release), at: "own/kubelet")
-      let (path, directory) = ("\(upstream.root)/own/kubelet", "\(upstream.root)/own")
+      let path = "\(upstream.root)/own/kubelet"
+      let directory = "\(upstream.root)/own"
       if isRecorded {
         let cache = try upstream.store().artifactCache
         let place = cache.cachedPath(.kubelet, request(.kubelet), .directory(directory))

@@ -158,7 +158,8 @@ import Values
         identity: .token(Sensitive("none"))
       ) { client in
         let etcd = EtcdAPI(client: client)
-        let (found, status) = (try await etcd.problem(), try await etcd.status())
+        let found = try await etcd.problem()
+        let status = try await etcd.status()
         #expect(found == problem)
         #expect(status.isFull == isFull)
       }

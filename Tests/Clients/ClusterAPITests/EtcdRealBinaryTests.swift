@@ -71,7 +71,8 @@ struct EtcdRealBinaryTests {
         var snapshot: [UInt8] = []
         try await etcd.snapshot { snapshot += $0 }
         let digest = Digest(of: Array(snapshot.dropLast(32)))
-        let (size, end) = (snapshot.count, Hex.encode(Array(snapshot.suffix(32))))
+        let size = snapshot.count
+        let end = Hex.encode(Array(snapshot.suffix(32)))
         #expect(size > 2_000_000 && digest.hex == end)
       }
     }

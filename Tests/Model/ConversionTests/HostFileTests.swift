@@ -102,7 +102,8 @@ struct HostFileTests {
 
   @Test(arguments: [false, true])
   func aHiddenFileIsNamedOrPassedAsExtraVariables(isPassed: Bool) throws {
-    let (path, text) = ("group_vars/k8s_cluster.yml", "kube_version: 1.34.3\n")
+    let path = "group_vars/k8s_cluster.yml"
+    let text = "kube_version: 1.34.3\n"
     let files =
       [
         InputFile(path: path, text: text, pathInDirectory: path),

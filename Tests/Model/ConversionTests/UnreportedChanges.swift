@@ -74,7 +74,8 @@ enum UnreportedChanges {
 
   /// Whether a warning is about the leaf, or gives up the whole of something that holds it.
   private static func names(_ warning: Diagnostic, _ edit: Edit) -> Bool {
-    let (key, path) = (warning.keyPath, "\(edit.path)")
+    let key = warning.keyPath
+    let path = "\(edit.path)"
     let isWhole = warning.message.hasPrefix("is not carried over")
     guard isWhole || edit.word.isEmpty || warning.message.contains(edit.word) else { return false }
     let holds = key.isEmpty || path.hasPrefix(key + ".") || path.hasPrefix(key + "[")

@@ -37,7 +37,8 @@ struct FieldOwnersTests {
   @Test(arguments: [("a", true), ("b", false)])
   func itemsAreFoundByTheirKeys(name: String, expected: Bool) throws {
     let fields = #"{'k:{"name":"a"}': {'f:ca': {}}}"#
-    let (applied, live) = ("[{name: \(name), ca: ''}]", "[{name: \(name), ca: x}]")
+    let applied = "[{name: \(name), ca: ''}]"
+    let live = "[{name: \(name), ca: x}]"
     #expect(try explains("cainjector", fields, applied, live) == expected)
   }
 }

@@ -40,7 +40,8 @@ import Foundation
 
   @Test(arguments: ["rack-1", "rack-2"])
   func aPairIsRead(_ host: String) throws {
-    let (found, text) = (try read(host), try directory.text(of: "\(host).crt"))
+    let found = try read(host)
+    let text = try directory.text(of: "\(host).crt")
     #expect(found.credential.certificate == text)
     #expect(found.credential.key?.revealText().hasPrefix("-----BEGIN PRIVATE KEY-----\n") == true)
     #expect(found.warning == nil)
@@ -56,9 +57,8 @@ import Foundation
   }
 
   @Test func faultsAreNamedWithoutTheKey() throws {
-    let (certificate, key) = (
-      try directory.text(of: "rack-1.crt"), try directory.text(of: "rack-1.key")
-    )
+    let certificate = try directory.text(of: "rack-1.crt")
+    let key = try directory.text(of: "rack-1.key")
     let faults = [
       ("none", "", "", "none.crt is missing"), ("half", certificate, "", "half.key is missing"),
       ("chain", certificate + certificate, key, "chain.crt is not one certificate"),

@@ -18,7 +18,8 @@ struct LifetimeTests {
   )
   func onlyTheAdminStaysShort(leaf: Int, host: Int?, adminDays: Int, hostDays: Int) async throws {
     var cluster = ClusterSpec.sample(pki: PKISpec(leafHours: leaf))
-    (cluster.pki.hostHours, cluster.addons.metrics) = (host, .metricsServer)
+    cluster.pki.hostHours = host
+    cluster.addons.metrics = .metricsServer
     let directory = try Scratch()
     let bundle = try await PKIStore(directory: directory.store, issuance: .at(newYear))
       .draft(cluster: cluster).bundle
@@ -42,7 +43,8 @@ struct LifetimeTests {
         .ensure(cluster: cluster).bundle.leaves
     }
     _ = try await leaves(24, day: 0)
-    let (before, after) = try await (leaves(old, day: 2), leaves(new, day: 3))
+    let before = try await leaves(old, day: 2)
+    let after = try await leaves(new, day: 3)
     for (name, credential) in after {
       #expect((credential != before[name]) == (isIssued && name != .admin), "\(name)")
     }

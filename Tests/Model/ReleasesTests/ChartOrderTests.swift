@@ -100,7 +100,8 @@ struct ChartOrderTests {
       {apiVersion: apps/v1, kind: DaemonSet, metadata: {name: a, namespace: shop}, spec: {a: b}}
       """
     let rendered = ManifestReader.read(text: text, file: "c/templates/a.yaml").objects
-    let (plain, raised) = (release(at: nil, rendered), release(at: .privileged, rendered))
+    let plain = release(at: nil, rendered)
+    let raised = release(at: .privileged, rendered)
     let hook = try #require(raised.hooksBefore.first)
     #expect(levels(of: hook.object) == ["privileged", "privileged"])
     let workload = try #require(raised.objects.first).content

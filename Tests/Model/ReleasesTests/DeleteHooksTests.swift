@@ -19,7 +19,8 @@ struct DeleteHooksTests {
     let rendered = hooks.map { kind, name, events -> APIObject in
       let metadata: JSONValue = ["name": name, "annotations": ["helm.sh/hook": events]]
       var hook = APIObject(["apiVersion": "v1", "kind": kind, "metadata": metadata], reason: "")
-      (hook.passwords, hook.generated) = ([Sensitive("given")], [Sensitive("random")])
+      hook.passwords = [Sensitive("given")]
+      hook.generated = [Sensitive("random")]
       return hook
     }
     return Release(chart, state: .due(.install), digest: digest, rendered: rendered)
@@ -57,7 +58,8 @@ struct DeleteHooksTests {
   }
 
   @Test func aLaterRemovalDoesNotContinueTheHooksOfAnEarlierOne() throws {
-    let (first, second) = (secret, secret)
+    let first = secret
+    let second = secret
     let hook = try #require(try DeleteHooks(of: chart, stored: first).due[.before]?.first)
     let live = try [first, second].compactMap { try due(.before, in: $0).first?.content }
     #expect(live.map(hook.isContinued) == [true, false])

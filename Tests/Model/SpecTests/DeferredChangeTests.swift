@@ -42,7 +42,8 @@ struct DeferredChangeTests {
   }
 
   @Test func aNewHostKeepsNothing() throws {
-    let (old, new) = try (Self.spec(""), Self.spec(Self.dns, host: "b"))
+    let old = try Self.spec("")
+    let new = try Self.spec(Self.dns, host: "b")
     #expect(DeferredChanges.warnings(from: old, to: new) == [])
   }
 

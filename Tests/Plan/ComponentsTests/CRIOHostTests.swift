@@ -30,7 +30,8 @@ import Values
   func newNodesWithOldCgroupsGetRunc(cgroup: CgroupLayout, paths: [String], isRunc: Bool) throws {
     var fixture = Fixture.crio(Minor(1, 31), handlers: [])
     fixture.cluster.hosts[2].runtime.crio = nil
-    (fixture.facts.cgroup, fixture.facts.paths) = (cgroup, .init(paths))
+    fixture.facts.cgroup = cgroup
+    fixture.facts.paths = .init(paths)
     let text = try fixture.resources("gamma").text(Probe.crioRuntime)
     #expect(text.contains("default_runtime = \"runc\"") == isRunc)
   }

@@ -104,7 +104,8 @@ import Values
       fixture.facts.cgroup = layout
       return try fixture.resources("gamma").text(path)
     }
-    let (old, new) = try (text(minor, layout), text(38, .v2))
+    let old = try text(minor, layout)
+    let new = try text(38, .v2)
     #expect(old.contains("\ncgroupDriver:") == (minor == 37))
     #expect(new.hasSuffix("\n# from the runtime: cgroupDriver: systemd\n"))
     let file = File(path: path, text: new, reason: "a test needs it")
@@ -355,9 +356,11 @@ import Values
 
   @Test(arguments: ["worker", "control-plane", "master"])
   func aRoleHasTheValueOfTheSpec(role: String) {
-    let (cluster, key) = (Fixture().cluster, "node-role.kubernetes.io/\(role)")
+    let cluster = Fixture().cluster
+    let key = "node-role.kubernetes.io/\(role)"
     var host = cluster.hosts[0]
-    (host.roles, host.labels) = ([.controlPlane, .worker], [key: "true"])
+    host.roles = [.controlPlane, .worker]
+    host.labels = [key: "true"]
     #expect(ClusterObjects.labels(of: host, in: cluster)[key] == "true")
   }
 

@@ -16,7 +16,9 @@ struct DataMountsTests {
   ) -> DataDisks {
     var disks = DataDisks()
     disks.mounts = mounted.map { DataDisks.Mount($0, device: "/dev/sdb") }
-    (disks.listed, disks.expected, disks.links) = (fstab, fstab, links)
+    disks.listed = fstab
+    disks.expected = fstab
+    disks.links = links
     disks.isAccepted = isAccepted
     return disks
   }
@@ -28,7 +30,8 @@ struct DataMountsTests {
   private func required(_ disks: DataDisks, by plain: Fixture = Fixture()) throws -> [String] {
     var fixture: Fixture = plain
     fixture.facts.disks = disks
-    let (old, new) = (try plain.resources("alpha"), try fixture.resources("alpha"))
+    let old = try plain.resources("alpha")
+    let new = try fixture.resources("alpha")
     let changes = HostScript.changes(from: old.map(\.resource), to: new.map(\.resource))
     #expect(changes.allSatisfy { $0.id.name.hasSuffix("-mounts.conf") && $0.action == .create })
     return changes.map { change in
@@ -39,7 +42,8 @@ struct DataMountsTests {
   }
 
   @Test func servicesWaitOnlyForTheirOwnListedMounts() throws {
-    let (both, other) = (["/var/lib", "/var/lib/etcd"], ["/home", "/var/lib/kube"])
+    let both = ["/var/lib", "/var/lib/etcd"]
+    let other = ["/home", "/var/lib/kube"]
     #expect(try required(Self.disks(both)) == [])
     #expect(try required(Self.disks(other, fstab: other + [Self.kubelet])) == [])
     #expect(
@@ -76,8 +80,11 @@ struct DataMountsTests {
 
   private func loss(_ before: DataDisks?, _ now: DataDisks?, machine: String = "") -> Failure? {
     let fixture = Fixture()
-    var (recorded, facts) = (fixture.facts, fixture.facts)
-    (recorded.disks, facts.disks, facts.machineID) = (before, now, machine)
+    var recorded = fixture.facts
+    var facts = fixture.facts
+    recorded.disks = before
+    facts.disks = now
+    facts.machineID = machine
     let worker: HostSpec = fixture.cluster.hosts[2]
     return HostDisks(of: worker, in: fixture.cluster, facts: facts, recorded: recorded).loss
   }

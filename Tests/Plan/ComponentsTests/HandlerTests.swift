@@ -127,7 +127,8 @@ import Values
     let handler = HandlerSpec(name: name, type: .kata)
     var fixture = Fixture.crio(minor, handlers: [handler])
     fixture.cluster.hosts[2].runtime.version = crio
-    let (host, cluster) = (fixture.cluster.hosts[2], fixture.cluster)
+    let host = fixture.cluster.hosts[2]
+    let cluster = fixture.cluster
     let request = HandlerRequest(for: handler, on: host, in: cluster)
     #expect(request.runtimeClass == runtimeClass)
     #expect(request.annotations == annotations)
@@ -142,7 +143,8 @@ import Values
     let handler = HandlerSpec(name: "untrusted", type: .kata)
     var fixture = Fixture.crio(minor, handlers: [handler])
     fixture.cluster.hosts[2].runtime.engine = .containerd
-    let (host, cluster) = (fixture.cluster.hosts[2], fixture.cluster)
+    let host = fixture.cluster.hosts[2]
+    let cluster = fixture.cluster
     let request = HandlerRequest(for: handler, on: host, in: cluster)
     let hasClass = minor >= Minor(1, 14)
     #expect(request.runtimeClass == (hasClass ? "untrusted" : nil))

@@ -96,7 +96,9 @@ import Values
     )
   }
 
-  private static let (server, node, other) = ("2379 2380 6443 10250", "6443 10250", "6443")
+  private static let server = "2379 2380 6443 10250"
+  private static let node = "6443 10250"
+  private static let other = "6443"
 
   @Test func eachClientReachesItsPorts() async throws {
     var fixture = Fixture()

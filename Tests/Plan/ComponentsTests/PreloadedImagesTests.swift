@@ -76,8 +76,11 @@ import Values
     throws
   {
     let base = try Self.context(["web:1"])
-    var (host, facts, binaries) = (base.host, base.facts, base.binaries)
-    (host.runtime.engine, facts.osID) = (engine, system)
+    var host = base.host
+    var facts = base.facts
+    var binaries = base.binaries
+    host.runtime.engine = engine
+    facts.osID = system
     binaries["pause.tar"]?.isBuiltIn = true
     let context = HostContext(
       cluster: base.cluster,

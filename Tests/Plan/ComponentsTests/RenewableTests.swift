@@ -10,7 +10,8 @@ import Values
 struct RenewableTests {
   /// The credentials, and which unit uses them how.
   private func lines(_ resources: [StagedResource]) -> Set<String> {
-    var (lines, ids) = (Set<String>(), Set<ResourceID>())
+    var lines = Set<String>()
+    var ids = Set<ResourceID>()
     for item in resources {
       switch item.resource {
       case .file(let file) where file.isCredential:

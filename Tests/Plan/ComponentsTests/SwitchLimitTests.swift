@@ -69,7 +69,8 @@ import Values
       fixture.facts.flash = FlashFacts(fileSystem: "vfat", freeMiB: free)
       return try fixture.resources("veos-b").map(\.resource)
     }
-    let (small, large) = (try resources(free: 700), try resources(free: 3000))
+    let small = try resources(free: 700)
+    let large = try resources(free: 3000)
     #expect(FlashImage(in: small)?.mebibytes == 572)
     #expect(FlashImage(in: large)?.mebibytes == 896)
     #expect(HostScript.fingerprints(of: small) == HostScript.fingerprints(of: large))
@@ -79,7 +80,8 @@ import Values
     var cluster = Fixture.eos().cluster
     cluster.network.cni = .vxlan
     cluster.hosts.removeLast()
-    let (first, second) = (cluster.hosts[0].nodeIP, cluster.hosts[1].nodeIP)
+    let first = cluster.hosts[0].nodeIP
+    let second = cluster.hosts[1].nodeIP
     #expect(
       ControlPlaneACL.lines(for: cluster.hosts[0], in: cluster, facts: [:]) == [
         "permit tcp any any eq 6443", "permit tcp host \(first) any range 2379 2380",

@@ -107,7 +107,8 @@ struct UserSettingsTests {
       context.userFiles = UserFiles(["/a": Array(policy.utf8)])
       return context
     }
-    let (old, new) = (context(23), context(24))
+    let old = context(23)
+    let new = context(24)
     #expect(try APIServer.resources(old).text(Layout.auditPolicy) == policy)
     #expect(
       try old.userFiles.checkAuditPolicy(of: old.cluster)
@@ -236,7 +237,8 @@ struct UserSettingsTests {
   @Test(arguments: SwapPolicy.allCases)
   mutating func nothingTurnsOffSwapThatIsKept(policy: SwapPolicy) throws {
     fixture.cluster.hosts[0].system.swap = policy
-    let (resources, isOff) = (try fixture.resources("alpha"), policy == .disable)
+    let resources = try fixture.resources("alpha")
+    let isOff = policy == .disable
     #expect(resources.map(\.resource.id.kind).contains(SwapOff.kind) == isOff)
     #expect(resources.text("/etc/systemd/system/kubelet.service").contains("swapoff") == isOff)
     #expect(resources.text(Layout.kubeletConfig).contains("failSwapOn: \(isOff)"))

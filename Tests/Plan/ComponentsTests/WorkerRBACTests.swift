@@ -16,9 +16,8 @@ import Values
   }
 
   @Test(arguments: [13, 34]) func workersShareNoCredential(_ minor: Int) throws {
-    let (one, other) = (
-      try fixture(minor).resources("alpha"), try fixture(minor).resources("gamma")
-    )
+    let one = try fixture(minor).resources("alpha")
+    let other = try fixture(minor).resources("gamma")
     var count = 0
     for case .file(let file) in other.map(\.resource) where file.isCredential {
       #expect(one.file(file.path)?.content != file.content, "\(file.path)")

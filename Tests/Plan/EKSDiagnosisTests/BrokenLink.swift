@@ -103,7 +103,8 @@ extension JoinDiagnosisTests {
         message: "(\(code)) \(message)"
       )
       evidence.serverSkew = nil
-      (evidence.node, evidence.whoami) = (nil, nil)
+      evidence.node = nil
+      evidence.whoami = nil
     }
   }
 
@@ -131,7 +132,9 @@ extension JoinDiagnosisTests {
     { evidence, _ in
       evidence.credential = .init(exitCode: code, message: message)
       evidence.metadata = metadata
-      (evidence.identity, evidence.node, evidence.whoami) = (nil, nil, nil)
+      evidence.identity = nil
+      evidence.node = nil
+      evidence.whoami = nil
     }
   }
 

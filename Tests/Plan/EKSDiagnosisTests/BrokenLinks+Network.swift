@@ -18,7 +18,9 @@ extension JoinDiagnosisTests {
       "private endpoint"
     ) { found, _ in
       found.resolution = .failed
-      (found.node, found.whoami, found.serverSkew) = (nil, nil, nil)
+      found.node = nil
+      found.whoami = nil
+      found.serverSkew = nil
     },
     .init(
       "no name, by curl",

@@ -66,7 +66,8 @@ extension JoinDiagnosisTests {
     },
     .init("CNI, no directory", "/etc/cni/net.d does not exist") { found, expected in
       notReady("Network plugin returns error: cni plugin not initialized")(&found, &expected)
-      (found.cniFiles, found.hasCNIDirectory) = ([], false)
+      found.cniFiles = []
+      found.hasCNIDirectory = false
     },
     .init(
       "CNI rejected",

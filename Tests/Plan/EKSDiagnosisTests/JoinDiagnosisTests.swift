@@ -12,7 +12,8 @@ struct JoinDiagnosisTests {
     arguments: network + credentials + identities + nodes + hybrid
   )
   func first(_ link: BrokenLink) throws {
-    var (evidence, expected) = (Self.registered, Self.expected)
+    var evidence = Self.registered
+    var expected = Self.expected
     link.change(&evidence, &expected)
     let findings = JoinDiagnosis.findings(evidence, expected)
     let first = try #require(findings.first)
@@ -31,7 +32,8 @@ struct JoinDiagnosisTests {
 
   @Test("a node that is not Ready may have valid credentials")
   func rejections() {
-    var (evidence, expected) = (Self.registered, Self.expected)
+    var evidence = Self.registered
+    var expected = Self.expected
     Self.notReady("x")(&evidence, &expected)
     #expect(JoinDiagnosis.rejections(evidence, expected) == [])
     Self.credential(1, "exit status 1")(&evidence, &expected)
@@ -42,7 +44,8 @@ struct JoinDiagnosisTests {
 
   @Test("errors that follow from another are left out")
   func order() {
-    var (evidence, expected) = (Self.registered, Self.expected)
+    var evidence = Self.registered
+    var expected = Self.expected
     Self.connection(7, "Connection refused", connected: false)(&evidence, &expected)
     #expect(JoinDiagnosis.findings(evidence, expected).count == 1)
     evidence.runtime.properties["ActiveState"] = "inactive"
@@ -57,7 +60,8 @@ struct JoinDiagnosisTests {
 
   @Test("pressure is a separate error")
   func pressure() {
-    var (evidence, expected) = (Self.registered, Self.expected)
+    var evidence = Self.registered
+    var expected = Self.expected
     Self.notReady("x")(&evidence, &expected)
     evidence.node?.conditions.append(
       .init(type: "DiskPressure", status: "True", message: "kubelet has disk pressure")

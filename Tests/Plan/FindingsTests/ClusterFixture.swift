@@ -78,7 +78,10 @@ struct ClusterFixture {
   /// Raises the alarm CORRUPT; each letter stands for the data of a member.
   mutating func corrupt(_ data: String) {
     for (host, letter) in zip(["a", "b", "c"], data) {
-      member(host) { ($0.isCorrupt, $0.hash) = (true, Digest(of: String(letter))) }
+      member(host) {
+        $0.isCorrupt = true
+        $0.hash = Digest(of: String(letter))
+      }
     }
     loseAPI()
   }

@@ -81,7 +81,8 @@ struct ContextTests {
 
   @Test(arguments: [("10.9.0.1", 1), ("10.0.0.53", 0), ("127.0.0.1", 0), ("10.96.0.10", 0)])
   func dnsPodsKeepTheNameServersOfTheirStart(used: String, count: Int) {
-    var (fixture, facts) = (ClusterFixture(), HostFacts(hostname: "b"))
+    var fixture = ClusterFixture()
+    var facts = HostFacts(hostname: "b")
     facts.setup = HostSetup()
     facts.setup?.podResolvers = [IPAddress(raw: 0x0A00_0035)]
     fixture["b"].facts = facts

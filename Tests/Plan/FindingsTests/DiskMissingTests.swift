@@ -7,7 +7,8 @@ import Testing
 
 struct DiskMissingTests {
   private var mounted: HostFacts {
-    var (facts, disks) = (HostFacts(hostname: "b"), DataDisks())
+    var facts = HostFacts(hostname: "b")
+    var disks = DataDisks()
     disks.mounts = [DataDisks.Mount("/var/lib/kubelet", device: "/dev/sdb")]
     facts.disks = disks
     return facts
@@ -15,7 +16,8 @@ struct DiskMissingTests {
 
   @Test func aLostDiskExplainsTheRestOfItsHost() {
     var fixture = ClusterFixture()
-    (fixture["b"].recordedFacts, fixture["b"].facts) = (mounted, mounted)
+    fixture["b"].recordedFacts = mounted
+    fixture["b"].facts = mounted
     #expect(fixture.findings.isEmpty)
     fixture["b"].facts?.disks = nil
     fixture.say("b", "unit kubelet.service failed unknown\ngone /var/lib/kubelet/config.yaml")

@@ -15,7 +15,8 @@ struct RuleTests {
     let injectFault: @Sendable (inout ClusterFixture) -> Void
 
     init(_ found: String, _ injectFault: @escaping @Sendable (inout ClusterFixture) -> Void) {
-      (testDescription, self.injectFault) = (found, injectFault)
+      testDescription = found
+      self.injectFault = injectFault
     }
 
     init(_ found: String, b line: String) { self.init(found) { $0.say("b", line) } }
@@ -340,7 +341,8 @@ struct RuleTests {
       $0.kill("b")
     },
     Case("operation-running?, operation-unfinished") {
-      ($0.evidence.unfinished, $0.evidence.activity) = ([reboot], .running(by: nil))
+      $0.evidence.unfinished = [reboot]
+      $0.evidence.activity = .running(by: nil)
       $0.kill("b")
     },
     Case("operation-unfinished, service-down c") {

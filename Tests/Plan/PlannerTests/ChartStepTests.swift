@@ -25,7 +25,8 @@ import Values
     observedState.running = RunningCluster()
     observedState.objects[.addons] = turns.map { turn in
       var change = ObjectChange(action: action, name: "\(turn)", summary: "", reason: "")
-      (change.turn, change.chart) = (turn, "shop/db")
+      change.turn = turn
+      change.chart = "shop/db"
       return change
     }
     return observedState
@@ -59,7 +60,8 @@ import Values
 
   @Test func nodesOfANewClusterAreAwaitedAfterTheirNetwork() throws {
     var new = observedState([.nextPlan], .create)
-    (new.running, new.bringsNetwork) = (nil, true)
+    new.running = nil
+    new.bringsNetwork = true
     new.objects[.nodes] = [ObjectChange(action: .update, name: "node/a", summary: "", reason: "")]
     let first = try Planner.plan(new, for: .up)
     let second = try Planner.plan(observedState([.release], .create), for: .up, after: [first])
@@ -94,8 +96,10 @@ import Values
   }
 
   @Test func hostsLeaveOnlyAfterPostponedCharts() throws {
-    var (now, then) = (observedState([.nextPlan]), observedState([.objects]))
-    (now.departures, then.departures) = ([departure], [departure])
+    var now = observedState([.nextPlan])
+    var then = observedState([.objects])
+    now.departures = [departure]
+    then.departures = [departure]
     let first = try Planner.plan(now, for: .up)
     let plans = [first, try Planner.plan(then, for: .up, after: [first])]
     #expect(plans.map { $0.steps.map(\.action).contains(.reset) } == [false, true])

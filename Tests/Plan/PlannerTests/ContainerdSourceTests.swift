@@ -36,7 +36,8 @@ import Values
   func initChoosesTheProject(system: String, own: String?, minor: Int, isChosen: Bool) {
     var facts = HostFacts(hostname: "a", packageManager: .dnf, containerdVersion: own)
     let words = system.split(separator: " ").map(String.init)
-    (facts.osID, facts.osVersion) = (words[0], words[1])
+    facts.osID = words[0]
+    facts.osVersion = words[1]
     #expect(ContainerdChecks.prefersProject(facts, at: Minor(1, minor)) == isChosen)
     facts.tools["dockerd"] = "/usr/bin/dockerd"
     #expect(!ContainerdChecks.prefersProject(facts, at: Minor(1, minor)))

@@ -357,7 +357,8 @@ import Values
   @Test(arguments: [true, false]) func resetIsOfferedOnlyWithoutASnapshot(has: Bool) throws {
     var found = EtcdObservation()
     found.record = try EtcdPlan(Self.cluster(["a"]), Self.observation("a", "a")).record
-    (found.hasData, found.isInstalled) = (["a": false], true)
+    found.hasData = ["a": false]
+    found.isInstalled = true
     found.snapshotAdvice = has ? "SNAPSHOT" : nil
     let failure = try #require(throws: Failure.self) { try EtcdPlan(Self.cluster(["a"]), found) }
     #expect(failure.description.contains("SNAPSHOT") == has)
@@ -386,7 +387,8 @@ import Values
 
   @Test func aMemberThatMayBeCorruptLeavesBeforeAnotherJoins() throws {
     var found = Self.observation("ab", "abc")
-    (found.isCorrupt, found.healthy) = (true, ["a", "b"])
+    found.isCorrupt = true
+    found.healthy = ["a", "b"]
     let plan = try EtcdPlan(Self.cluster(["a", "b", "d"]), found)
     #expect(plan.leaving.map(\.reason) == [.unwanted])
     #expect(plan.firstSteps(changing: ["d"]).map(\.hosts) == [["a", "b"], ["c"]])
@@ -394,7 +396,8 @@ import Values
 
   @Test(arguments: ["ab", "abc"]) func allMembersWithDataAreComparedFirst(holders: String) throws {
     var found = Self.observation(holders, "abc")
-    (found.isCorrupt, found.healthy) = (true, ["a", "b"])
+    found.isCorrupt = true
+    found.healthy = ["a", "b"]
     let plan = try EtcdPlan(Self.cluster(["a", "b", "c"]), found)
     #expect(plan.changes.first?.name == "etcd-alarm")
     let wanted = EtcdStep(.disarmCorruption, holders.map(String.init))
@@ -403,7 +406,8 @@ import Values
 
   @Test func aFullDatabaseIsHealedBeforeMembersChange() throws {
     var found = Self.observation("ab", "abc")
-    (found.isFull, found.leader) = (true, "a")
+    found.isFull = true
+    found.leader = "a"
     let plan = try EtcdPlan(Self.cluster(["a", "b", "c"]), found)
     #expect(plan.changes.first?.name == "etcd-database")
     #expect(
@@ -427,7 +431,8 @@ import Values
   @Test func aMemberLeavesUnderTheNewNameOfItsHost() throws {
     var cluster = Self.cluster(["b"])
     var renamed = Self.host("a")
-    (renamed.name, renamed.roles) = ("x", [.worker])
+    renamed.name = "x"
+    renamed.roles = [.worker]
     cluster.hosts.append(renamed)
     let found = Self.observation("bx", "ab")
     let members = try EtcdPlan(cluster, found)

@@ -22,9 +22,8 @@ import Values
     observedState.authority = Digest(of: "ours")
     for name in ["a", "b"] {
       var facts = HostFacts(hostname: name, machineID: name, manifestCluster: "test")
-      (facts.owner, facts.identity) = (
-        observedState.authority, MachineIdentity(id: name, host: name)
-      )
+      facts.owner = observedState.authority
+      facts.identity = MachineIdentity(id: name, host: name)
       observedState.facts[name] = facts
     }
     return observedState
@@ -36,13 +35,14 @@ import Values
 
   @Test(arguments: Intent.allCases.filter { $0 != .backUp })
   func everyIntentThatWritesChecksOwnerAndName(_ intent: Intent) throws {
-    var (foreign, swapped, twice) = (observedState(), observedState(), observedState())
+    var foreign = observedState()
+    var swapped = observedState()
+    var twice = observedState()
     #expect(try refused(observedState(), intent).isEmpty)
     foreign.facts["b"]?.owner = Digest(of: "theirs")
     #expect(try refused(foreign, intent) == ["b"])
-    (swapped.facts["a"], swapped.facts["b"]) = (
-      observedState().facts["b"], observedState().facts["a"]
-    )
+    swapped.facts["a"] = observedState().facts["b"]
+    swapped.facts["b"] = observedState().facts["a"]
     swapped.recordedMachines = ["a": ["b"], "b": ["a"]]
     #expect(try refused(swapped, intent) == ["a", "b"])
     twice.facts["b"] = twice.facts["a"]
@@ -52,7 +52,8 @@ import Values
   @Test func aResetWithoutKeysIsForOneCluster() throws {
     var observedState = observedState()
     let expected = observedState.hostGuard(for: "a")
-    (observedState.authority, observedState.lacksKeys) = (nil, true)
+    observedState.authority = nil
+    observedState.lacksKeys = true
     #expect(
       try refused(observedState, .reset).isEmpty && observedState.hostGuard(for: "a") == expected
     )

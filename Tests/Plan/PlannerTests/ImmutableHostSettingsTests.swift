@@ -132,9 +132,8 @@ import Values
     ]
     var cluster = SpecExample.spec(hosts: [])
     cluster.network = NetworkSpec(cni: .flannel, flannelBackend: new)
-    let (previous, wanted) = (
-      ImmutableHostSettings(ids, observed: observed), ImmutableHostSettings(ids)
-    )
+    let previous = ImmutableHostSettings(ids, observed: observed)
+    let wanted = ImmutableHostSettings(ids)
     let faults = ImmutableSettingChecks.faults(of: "a", in: cluster, from: previous, to: wanted)
     let refusal = "network.cni.backend \(new.rawValue) is not the cluster's backend"
     let isRefused = old != new && [old, new].contains(.wireguard)

@@ -19,7 +19,9 @@ struct KeyChangeTests {
 
     init(_ key: String, _ words: String?, _ change: @escaping @Sendable (inout RunningNode) -> Void)
     {
-      (self.key, self.words, self.change) = (key, words, change)
+      self.key = key
+      self.words = words
+      self.change = change
     }
 
     var testDescription: String { "\(key): \(words ?? "accepted")" }
@@ -99,7 +101,8 @@ struct KeyChangeTests {
     },
     Edit("hosts.nodeIP", "restore the previous nodeIP") {
       $0.cluster.hosts[0].nodeIPs.second = IPAddress("2001:db8::1")
-      ($0.pods, $0.services) = ("10.244.0.0/16,fd00::/48", "10.96.0.0/16,fd00:1::/112")
+      $0.pods = "10.244.0.0/16,fd00::/48"
+      $0.services = "10.96.0.0/16,fd00:1::/112"
     },
     Edit("hosts.profile", "profile cannot change") {
       $0.wanted["/mnt/flash/kubernetes" + RunningNode.config] = ""

@@ -18,7 +18,8 @@ import Values
     ] as [([String: String], String?)]
   )
   func binariesThatCannotRunAreRefused(attributes: [String: String], why: String?) {
-    var (desired, observed) = ([Resource](), [ResourceID: Observation]())
+    var desired: [Resource] = []
+    var observed: [ResourceID: Observation] = [:]
     for name in ["etcd", "etcdctl"] {
       let binary = Binary(
         path: "/opt/\(name)",

@@ -47,7 +47,8 @@ struct NodeDisruptionTests {
       switch resource {
       case .file(let file):
         found.attributes = ["type": "file", "mode": "0644", "owner": "root", "group": "root"]
-        (found.attributes["sha256"], found.content) = (file.digest.hex, file.bytes)
+        found.attributes["sha256"] = file.digest.hex
+        found.content = file.bytes
       case .unit(let unit):
         found.attributes = ["active": "active", "enabled": "enabled"]
         found.attributes["stamp"] = unit.configHash(HostScript.fingerprints(of: resources))
@@ -130,10 +131,8 @@ struct NodeDisruptionTests {
   )
   func aSandboxChangesOnOneDrainedNode(old: String?, new: String?, isWhole: Bool, lines: [String]) {
     // A handler that comes or goes also changes the settings of a service.
-    let (before, after) = (
-      Self.node(old == nil ? "" : "b: 1", sandbox: old),
-      Self.node(new == nil ? "" : "b: 1", sandbox: new)
-    )
+    let before = Self.node(old == nil ? "" : "b: 1", sandbox: old)
+    let after = Self.node(new == nil ? "" : "b: 1", sandbox: new)
     let found = Self.stages(from: before, to: after, isWhole: isWhole).flatMap { stage in
       stage.batches.map { batch -> String in
         let drain = batch[0].disruptions == [.sandbox] ? " drain" : ""

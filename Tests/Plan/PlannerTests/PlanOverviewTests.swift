@@ -84,7 +84,8 @@ import Values
 
   @Test func aPlanWithoutChangesHasItsWarnings() throws {
     var plan = try plan(workers: 1)
-    (plan.stages, plan.credentials) = ([], [])
+    plan.stages = []
+    plan.credentials = []
     #expect(PlanText.render(plan, .brief).hasPrefix("warning: a setting is lost\nNo changes"))
   }
 

@@ -44,7 +44,8 @@ import Values
     var plan = ClusterPlan(cluster: "test", version: "v1.34.3", credentials: [], stages: [stage])
     plan.steps = steps
     let meaning = PlanSummary(plan, observedState)
-    (plan.meaning, plan.newWorkers) = (meaning.lines, meaning.newWorkers)
+    plan.meaning = meaning.lines
+    plan.newWorkers = meaning.newWorkers
     return plan
   }
 

@@ -33,7 +33,8 @@ import Values
   @Test(arguments: [(Architecture.x86, "", "32-bit x86"), (Architecture.amd64, "ip_set", "ip_set")])
   func workersMustBeAbleToRunIt(architecture: Architecture, module: String, why: String) {
     var facts = HostFacts(hostname: "a")
-    (facts.architecture, facts.lacksForProxy) = (architecture, [module])
+    facts.architecture = architecture
+    facts.lacksForProxy = [module]
     var cluster = SpecExample.spec(hosts: [
       HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 0xC000_020B), roles: Set(Role.allCases))
     ])

@@ -15,7 +15,8 @@ enum Preflight {
     instanceProblems: [String: String] = [:]
   ) -> [Failure] {
     var observedState = ObservedState(cluster)
-    (observedState.facts, observedState.givenMachines.instanceProblems) = (facts, instanceProblems)
+    observedState.facts = facts
+    observedState.givenMachines.instanceProblems = instanceProblems
     do { return try PreflightCheck.failures(.hosts, of: observedState, for: .up) } catch {
       return [Failure(.internalError, "\(error)")]
     }
@@ -28,7 +29,9 @@ enum Preflight {
     manifests: [String: [ManifestEntry]] = [:]
   ) -> [String] {
     var observedState = ObservedState(cluster)
-    (observedState.facts, observedState.hosts, observedState.manifests) = (facts, hosts, manifests)
+    observedState.facts = facts
+    observedState.hosts = hosts
+    observedState.manifests = manifests
     return MachineChecks.warnings(observedState)
   }
 }

@@ -31,7 +31,8 @@ import Values
     )
     for name in hosts.map(\.name) {
       var facts = HostFacts(hostname: name, manifestCluster: "test")
-      (facts.bootID, facts.packageManager) = ("first", .apt)
+      facts.bootID = "first"
+      facts.packageManager = .apt
       observedState.facts[name] = facts
       let units = name < "x" ? ["etcd", "kube-apiserver"] : ["kubelet", "kube-proxy"]
       observedState.manifests[name] = units.map {

@@ -84,7 +84,8 @@ import Values
   }
 
   @Test func aNodeLeavesWithoutItsRoleInTheSpec() throws {
-    let (facts, kubelet) = (HostFacts(hostname: "h"), ManifestEntry(id: Planner.kubeletUnit))
+    let facts = HostFacts(hostname: "h")
+    let kubelet = ManifestEntry(id: Planner.kubeletUnit)
     let plan = try plan("a") {
       $0.cluster.hosts[0].roles.remove(.worker)
       $0.departures = [
@@ -159,9 +160,9 @@ import Values
     func last(_ found: HostFacts, _ recorded: HostFacts?) throws -> Step.Action? {
       try plan("a", eks: EKSSpec(), facts: found, recorded: recorded).steps.last?.action
     }
-    let (old, new, none) = (
-      facts("i-1", "by-ec2"), facts("i-1", "by-metadata"), HostFacts(hostname: "h")
-    )
+    let old = facts("i-1", "by-ec2")
+    let new = facts("i-1", "by-metadata")
+    let none = HostFacts(hostname: "h")
     #expect(try last(new, old) == .deleteNode("by-ec2", machine: "i-1"))
     #expect(try last(new, nil) == .deleteNode("by-metadata", machine: "i-1"))
     #expect(try last(none, old) == .deleteNode("by-ec2", machine: "i-1"))

@@ -19,7 +19,8 @@ private func resources(_ text: String, settings: String? = nil, follows: Bool = 
   var certificate = File(path: "/etc/cert", text: text, reason: "")
   certificate.isCredential = true
   let files = settings.map { [Resource.file(File(path: "/etc/conf", text: $0, reason: ""))] } ?? []
-  let (own, others) = ([certificate.id], files.map(\.id))
+  let own = [certificate.id]
+  let others = files.map(\.id)
   let etcd = Unit(
     name: "etcd.service",
     dependsOn: follows ? others : others + own,
@@ -41,14 +42,16 @@ struct RenewalTests {
     cluster.upgrade.between.command = "healthy"
     var observedState = ObservedState(cluster)
     var facts = HostFacts(hostname: "a")
-    (facts.manifestCluster, facts.freeMiB, facts.clockSkewSeconds) = ("test", 100, skew)
+    facts.manifestCluster = "test"
+    facts.freeMiB = 100
+    facts.clockSkewSeconds = skew
     let wanted = resources("2")
     let active = Observation(exists: true, attributes: ["active": "active"])
     let observed = Dictionary(uniqueKeysWithValues: wanted.map { ($0.id, active) })
     let manifest = resources("1", settings: "a").map { ManifestEntry(id: $0.id) }
-    (observedState.route, observedState.facts, observedState.manifests) = (
-      [], ["a": facts], ["a": manifest]
-    )
+    observedState.route = []
+    observedState.facts = ["a": facts]
+    observedState.manifests = ["a": manifest]
     observedState.hosts = [
       HostState("a", wanted.map { StagedResource(.workers, $0) }, observed, manifest)
     ]

@@ -107,7 +107,8 @@ struct ReviewTests {
   )
   func onlyAnnouncedUpkeepNeedsNoQuestion(next: ClusterPlan.Next, skipped: [String], asks: Bool) {
     var first = Self.plan([:])
-    (first.next, first.skippedHosts) = (next, skipped)
+    first.next = next
+    first.skippedHosts = skipped
     #expect(
       ApprovedChanges.nothing.news(in: Self.plan(["/routes": "1"]), after: [first]).isEmpty != asks
     )
@@ -125,7 +126,8 @@ struct ReviewTests {
     skipped: [String],
     stops: Bool
   ) throws {
-    var (first, rest) = (Self.plan([:]), Self.plan(["/routes": "1"]))
+    var first = Self.plan([:])
+    var rest = Self.plan(["/routes": "1"])
     Addition.reset.add(to: &first)
     first.skippedHosts = skipped
     if !hasLeft { Addition.reset.add(to: &rest) }

@@ -82,7 +82,8 @@ import Foundation
 
   @Test(arguments: [true, false]) func aDeletionFollowsTheRollouts(follows: Bool) throws {
     var removal = ObjectChange(action: .remove, name: "deployment/old", summary: "", reason: "")
-    (removal.turn, removal.followsRollouts) = (.removals, follows)
+    removal.turn = .removals
+    removal.followsRollouts = follows
     var observedState = observedState([])
     observedState.objects = [.addons: [removal]]
     let words = try steps(observedState).filter {
@@ -135,7 +136,8 @@ import Foundation
   {
     var observedState = observedState([])
     var found = EtcdObservation()
-    (found.hasData, found.healthy) = (["cp": true], ["cp"])
+    found.hasData = ["cp": true]
+    found.healthy = ["cp"]
     found.disks["cp"] = EtcdDisk(cluster: "1", member: 1)
     found.members = [EtcdMember(id: "1", name: "cp", peerURLs: ["https://0.0.0.1:2380"])]
     edit(&found)
@@ -152,7 +154,8 @@ import Foundation
 
   @Test(arguments: [false, true]) func aFullEtcdGetsItsFlagsFirst(isUpgrade: Bool) throws {
     let steps = try memberSteps(isUpgrade ? [Self.binary] : []) { $0.isFull = true }
-    let (disarm, wait) = ("disarm the alarm NOSPACE", "wait until etcd is healthy")
+    let disarm = "disarm the alarm NOSPACE"
+    let wait = "wait until etcd is healthy"
     let order = isUpgrade ? [disarm, "change", wait] : ["change", disarm, wait]
     #expect(steps.filter(order.contains) == order)
   }
@@ -228,7 +231,9 @@ import Foundation
     observedState.running?.nodes = listed
     let all = try steps(observedState)
     #expect(try #require(all.firstIndex(of: wait)) < #require(all.firstIndex(of: "a drain")))
-    var (drained, broken, changed) = (observedState, observedState, observedState)
+    var drained = observedState
+    var broken = observedState
+    var changed = observedState
     drained.nodes?[0].isCordonedByRun = true
     broken.running?.nodes?[0].isReady = false
     changed.changedWorkers = ["a"]

@@ -58,7 +58,8 @@ struct RunningNode {
   }
 
   mutating func has(_ name: String, _ text: String = "") {
-    (previous[name], wanted[name]) = (text, "")
+    previous[name] = text
+    wanted[name] = ""
   }
 
   mutating func runsCRIO(_ settings: CRIOSpec) {
@@ -92,7 +93,8 @@ struct RunningNode {
       Change(id: Self.id($0), action: .remove, summary: "", reason: "")
     }
     var observedState = ObservedState(cluster)
-    (observedState.facts["a"], observedState.running) = (facts, running)
+    observedState.facts["a"] = facts
+    observedState.running = running
     observedState.manifests["a"] = observed.keys.map { ManifestEntry(id: $0) }
     let desired = wanted.keys.map { StagedResource(.workers, Self.resource($0)) }
     observedState.hosts = [

@@ -60,7 +60,10 @@ import Values
   @Test(arguments: sandboxed) func missingExtensionsAreNamed(_ runtime: RuntimeSpec) {
     // Some drivers provide the device without them.
     #expect(Self.faults(runtime) { $0.virtualization = nil } == [])
-    let found = Self.faults(runtime) { ($0.virtualization, $0.paths) = (nil, []) }
+    let found = Self.faults(runtime) {
+      $0.virtualization = nil
+      $0.paths = []
+    }
     #expect(
       found.map(\.what) == [
         "its CPU has no virtualization extensions, which the handler untrusted needs"
@@ -78,7 +81,8 @@ import Values
   @Test func kataOnLinux310NeedsAMD64() {
     func reasons(_ architecture: Architecture) -> [String?] {
       Self.faults(Self.sandboxed[0], at: 31) { facts in
-        (facts.kernel, facts.architecture) = ("3.10.0-1160.el7", architecture)
+        facts.kernel = "3.10.0-1160.el7"
+        facts.architecture = architecture
       }.map(\.why)
     }
     #expect(reasons(.amd64) == [])
@@ -91,7 +95,12 @@ import Values
     func reasons(_ spoil: (inout HostFacts) -> Void) -> [String?] {
       Self.faults(RuntimeSpec(handlers: Self.gvisor), at: 24, spoil: spoil).map(\.why)
     }
-    #expect(reasons { ($0.virtualization, $0.paths) = (nil, []) } == [])
+    #expect(
+      reasons {
+        $0.virtualization = nil
+        $0.paths = []
+      } == []
+    )
     #expect(reasons { $0.kernel = "5.14.0-503.el9.x86_64" } == [])
     #expect(
       reasons { $0.kernel = "4.18.0-553.el8" } == [

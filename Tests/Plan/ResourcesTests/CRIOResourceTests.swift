@@ -176,9 +176,8 @@ import Values
   func layers(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     try sandbox.write(Self.skopeo, to: "/stub/skopeo", mode: 0o755)
-    let (images, layer) = (
-      [Resource.image(Self.image)], "/var/lib/containers/storage/overlay/a/diff"
-    )
+    let images = [Resource.image(Self.image)]
+    let layer = "/var/lib/containers/storage/overlay/a/diff"
     for _ in 1...2 {
       try await sandbox.converge(images)
       #expect(try await sandbox.changes(for: images).isEmpty)

@@ -21,7 +21,8 @@ import Values
       )
     }
     let directory = "/var/lib/kubewright/cache"
-    let (kept, old) = (wanted.map(\.digest.hex), Digest(of: "old").hex)
+    let kept = wanted.map(\.digest.hex)
+    let old = Digest(of: "old").hex
     for name in [kept[0], "\(kept[1]).77.part", old, "\(old).new"] {
       try sandbox.write("x", to: "\(directory)/\(name)")
     }

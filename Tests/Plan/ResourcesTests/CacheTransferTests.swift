@@ -87,8 +87,7 @@ import Values
     #expect(sandbox.text(of: "/tmp/names") == "")
   }
 
-  @Test(arguments: ["tar", "gzip"]) func onlyArchivesNeedAnUnpacker(_ script: String) async throws
-  {
+  @Test(arguments: ["tar", "gzip"]) func onlyArchivesNeedAnUnpacker(_ script: String) async throws {
     let whole = Self.binary(Self.content, at: "http://127.0.0.1/whole")
     let reports = try await Self.download(
       [whole, Self.binary("one", at: "http://127.0.0.1/all.tgz#bin/one")],
@@ -117,7 +116,8 @@ import Values
   @Test(arguments: Userland.allCases, ["whole", "other"])
   func piecesAreJoinedAndVerified(_ userland: Userland, content: String) async throws {
     let sandbox = try await Sandbox(userland)
-    let (digest, pieces) = (Digest(of: "whole"), [Digest(of: "1"), Digest(of: "2")])
+    let digest = Digest(of: "whole")
+    let pieces = [Digest(of: "1"), Digest(of: "2")]
     let paths = pieces.map { CacheTransfer.path(of: $0, of: digest) }
     let listed = try await sandbox.run(
       """

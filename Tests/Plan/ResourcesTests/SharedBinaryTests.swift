@@ -63,7 +63,8 @@ import Values
 
   @Test(arguments: Userland.allCases)
   func oneUploadAndOneFileServeAllStages(_ userland: Userland) async throws {
-    let (sandbox, desired) = (try await Sandbox(userland), Self.binaries("old", "old", "old"))
+    let sandbox = try await Sandbox(userland)
+    let desired = Self.binaries("old", "old", "old")
     #expect(try await Self.install("ab", of: desired, on: sandbox) == 1)
     #expect(try await Self.install("c", of: desired, on: sandbox) == 0)
     #expect(try await Self.files(on: sandbox) == Array(repeating: "old 3 755", count: 3))
@@ -104,7 +105,8 @@ import Values
     Userland.allCases
   )
   func driftIsRepaired(drift: (command: String, uploads: Int), _ userland: Userland) async throws {
-    let (sandbox, desired) = (try await Sandbox(userland), Self.binaries("old", "old", "old"))
+    let sandbox = try await Sandbox(userland)
+    let desired = Self.binaries("old", "old", "old")
     try await Self.install("abc", of: desired, on: sandbox)
     _ = try await sandbox.run(drift.command)
     #expect(try await Self.install("abc", of: desired, on: sandbox) == drift.uploads)

@@ -40,7 +40,8 @@ struct BinaryDeliveryTests {
     receivers: String,
     note: String?
   ) async throws {
-    let (record, notes) = (Recording(), Recording())
+    let record = Recording()
+    let notes = Recording()
     let hosts = ["a", "b", "c"].map {
       HostSpec(name: $0, ssh: nil, nodeIP: IPAddress(raw: 1), roles: [$0 == "a" ? .etcd : .worker])
     }

@@ -28,7 +28,8 @@ final class ChartCluster: Sendable {
   private let cni: CNIType
 
   init(_ api: KubernetesAPI, cni: CNIType = .bridge) throws {
-    (self.api, self.cni) = (api, cni)
+    self.api = api
+    self.cni = cni
     scratch = try Scratch()
     let helm = "\(RealAPIServer.directory ?? "")/helm"
     let script = "#!/bin/sh\necho >>'\(scratch.path)/starts'\nexec '\(helm)' \"$@\"\n"

@@ -15,7 +15,10 @@ import Values
     let due: Int
     let entries = Mutex(0)
 
-    init(_ release: String?, due: Int) { (self.release, self.due) = (release, due) }
+    init(_ release: String?, due: Int) {
+      self.release = release
+      self.due = due
+    }
 
     func answer(_ path: String) throws -> SecureClient.Reply {
       guard let release else { throw Failure(.unreachable, path, why: "connection refused") }

@@ -36,12 +36,16 @@ struct LostDiskTests {
     try state.record(knownHosts: hosts.compactMap(KnownHost.init))
     var answers: Fleet.Outcomes<ProbeResult> = [:]
     for host in hosts {
-      var (facts, disks) = (HostFacts(hostname: host.name, manifestCluster: "test"), DataDisks())
+      var facts = HostFacts(hostname: host.name, manifestCluster: "test")
+      var disks = DataDisks()
       disks.mounts = [DataDisks.Mount("/var/lib")]
       facts.disks = disks
       try state.record(facts, of: host.name)
       // The manifest is on that disk, so the host looks like a new one.
-      if lost.contains(host.name) { (facts.disks, facts.manifestCluster) = (nil, nil) }
+      if lost.contains(host.name) {
+        facts.disks = nil
+        facts.manifestCluster = nil
+      }
       answers[host.name] = .success(ProbeResult(facts: facts, manifest: ""))
     }
     let stateReader = StateReader(

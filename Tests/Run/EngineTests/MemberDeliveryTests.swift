@@ -117,7 +117,10 @@ struct MemberDeliveryTests {
     defer { directory.remove() }
     let digest = Digest(of: "a")
     var binary = Self.binary(source: "\(directory.path)/etcd")
-    if !isMember { (binary.member, binary.digest) = (nil, digest) }
+    if !isMember {
+      binary.member = nil
+      binary.digest = digest
+    }
     let note = StoredArtifact(
       name: .etcd,
       version: "v3",
@@ -139,7 +142,8 @@ struct MemberDeliveryTests {
       case .absent, .cached: ""
       }
     let output = "id 0 \(binary.id.token)\n\(lines)end\n"
-    let (token, cache) = (binary.id.token, installed == .cached ? "\(digest.hex)\n" : "")
+    let token = binary.id.token
+    let cache = installed == .cached ? "\(digest.hex)\n" : ""
     let transport = ScriptedTransport(host: "a") { script in
       let answer: String = script.contains(token) ? output : cache
       return ScriptResult(exitCode: 0, standardOutput: answer, standardError: "")

@@ -128,7 +128,8 @@ import Foundation
       mayContinue: false,
       at: try #require(Timestamp(rfc3339: restored))
     )
-    (record.phase, record.snapshotRevision) = (.ended, row.revision)
+    record.phase = .ended
+    record.snapshotRevision = row.revision
     let stored = try JSONDecoder().decode(RestoreRecord.self, from: JSONEncoder().encode(record))
     let data = try #require(DataReport(Self.report))
     #expect((stored.refusalToRepeat(from: row.next, with: data) != nil) == row.isRefused)

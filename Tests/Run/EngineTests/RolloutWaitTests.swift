@@ -107,7 +107,8 @@ import Values
 
   @Test(arguments: [(500, 220, true), (500, 300, false), (404, 120, false)])
   func aWebhookMayStartLate(status: Int, seconds: Int, isApplied: Bool) async {
-    let (object, time) = (APIObject(Self.agent, reason: ""), JumpingTime())
+    let object = APIObject(Self.agent, reason: "")
+    let time = JumpingTime()
     let client = SecureClient(base: "https://test") { _, query, _ in
       let isUp = query == "/a" || time.now > .seconds(seconds)
       return SecureClient.Reply(status: isUp ? 200 : status, body: Array("{}".utf8))

@@ -38,7 +38,8 @@ struct TrustedAuthorityTests {
   func isRefused(name: String) async throws {
     let path: String = "/etc/kubernetes/pki/\(name).crt"
     try await TLSServer.with { server in
-      let (old, new) = (try server.read("ca.crt"), try server.read("other-ca.crt"))
+      let old = try server.read("ca.crt")
+      let new = try server.read("other-ca.crt")
       func fault(_ hosts: HostState..., now: Date = Date()) -> String? {
         let entry = ManifestEntry(id: ResourceID(kind: "file", name: path))
         let manifests = Dictionary(uniqueKeysWithValues: hosts.map { ($0.host, [entry]) })

@@ -137,7 +137,9 @@ import Values
     )
     let topology = try #require(read, "\(said)")
     #expect(topology.name == "fabric")
-    let (border, leaf, host) = (topology.machines[0], topology.machines[1], topology.machines[2])
+    let border = topology.machines[0]
+    let leaf = topology.machines[1]
+    let host = topology.machines[2]
     #expect(border.userland == Userland(release: "trixie", packages: ["frr", "sudo"]))
     #expect(border.memory == 2 << 30)
     #expect(leaf.userland == Userland(release: "trixie", packages: Userland.switchPackages))

@@ -98,7 +98,8 @@ import Foundation
     let after = try await inCheckout(edited: "values.yaml") {
       try await ReferencedFiles(of: $0.cluster)
     }
-    let (approval, plan) = (Approval(of: .procedure) { _ in false }, Self.plan())
+    let approval = Approval(of: .procedure) { _ in false }
+    let plan = Self.plan()
     #expect(try await approval.allows(plan, from: before, after: []) { _ in })
     #expect(try await approval.allows(plan, from: before, after: [plan]) { _ in })
     await #expect(throws: Approval.declined) {
@@ -108,7 +109,8 @@ import Foundation
 
   @Test func anEditWhileTheFirstPlanIsMadeIsNotAgreed() async throws {
     let after = try await inCheckout(edited: "token") { try await ReferencedFiles(of: $0.cluster) }
-    let (approval, first) = (Approval { $0.next != .done }, Self.plan())
+    let approval = Approval { $0.next != .done }
+    let first = Self.plan()
     await approval.begin(with: try await inCheckout { try await ReferencedFiles(of: $0.cluster) })
     #expect(try await approval.allows(first, from: after, after: []) { _ in })
     var second = first
@@ -122,7 +124,8 @@ import Foundation
     let newer = try await inCheckout(edited: "token") { try await ReferencedFiles(of: $0.cluster) }
     try await inCheckout { session in
       let own = try await ReferencedFiles(of: session.cluster)
-      let (seal, spec) = (try own.seal(key: session.sealKey), Digest(of: session.specText ?? ""))
+      let seal = try own.seal(key: session.sealKey)
+      let spec = Digest(of: session.specText ?? "")
       var saved = SavedPlan(Self.plan(), again: Self.plan(), spec: spec, files: seal)
       try await SpecHistory(session: session).record(own)
       _ = try await ReviewedPlan(saved, from: "p", for: session)

@@ -70,7 +70,8 @@ struct CheckoutTests {
   }
 
   @Test func aConversionStagesOnlyItsSpec() async throws {
-    let (source, directory) = (try Scratch(), try Scratch())
+    let source = try Scratch()
+    let directory = try Scratch()
     defer { source.remove() }
     let file = try source.write(
       "configs: {r.example: {auth: {username: u, password: p}}}",

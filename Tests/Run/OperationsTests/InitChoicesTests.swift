@@ -206,7 +206,9 @@ import Values
 
   @Test func hostsThatCannotFormAClusterAreRejected() throws {
     let first = try Self.host(1)
-    var (clone, owned, foreign) = (try Self.host(2), try Self.host(3), try Self.host(4))
+    var clone = try Self.host(2)
+    var owned = try Self.host(3)
+    var foreign = try Self.host(4)
     clone.facts.machineID = first.facts.machineID
     owned.facts.manifestCluster = "production"
     foreign.facts.foreign = ["/etc/k0s"]

@@ -217,7 +217,8 @@ import Foundation
 
   @Test func `status knows each unfinished operation`() async throws {
     try await with("a") { session in
-      let (cluster, store) = (session.cluster, PKIStore(directory: session.state.pki))
+      let cluster = session.cluster
+      let store = PKIStore(directory: session.state.pki)
       func commands() throws -> [String] {
         var evidence = Evidence(cluster, hosts: [])
         evidence.unfinished = try session.unfinishedOperations()

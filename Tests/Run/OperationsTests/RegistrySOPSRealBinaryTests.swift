@@ -13,7 +13,8 @@ import Values
 struct RegistrySOPSRealBinaryTests {
   @Test func curlGetsAnEncryptedAuthorityInClear() async throws {
     let sops = try await RealSOPS()
-    let (scratch, directory) = (try Scratch(), try PrivateDirectory())
+    let scratch = try Scratch()
+    let directory = try PrivateDirectory()
     defer { withExtendedLifetime((sops, scratch, directory)) {} }
     let request = [
       "openssl", "req", "-x509", "-newkey", "rsa:2048", "-nodes", "-subj", "/CN=a", "-keyout",

@@ -36,7 +36,9 @@ import Foundation
     """
 
   @Test func missingFilesComeBackOnlyIntoTheSpecsDirectory() throws {
-    let (backup, old, new) = (try Scratch(), try Scratch(), try Scratch())
+    let backup = try Scratch()
+    let old = try Scratch()
+    let new = try Scratch()
     try backup.write(Self.spec, to: "cluster.yaml")
     for name in ["my/lost", "my/deep/lost", "my/edited", "outside", "my/word", "my/phrase"] {
       try old.write(name, to: name)

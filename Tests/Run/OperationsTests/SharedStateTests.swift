@@ -184,7 +184,8 @@ import Foundation
     _ = try alice.setAside()
     #expect(try await ofRoot() == "")
 
-    let (soft, hard) = try (scratch.write("", to: "soft"), scratch.write("", to: "hard"))
+    let soft = try scratch.write("", to: "soft")
+    let hard = try scratch.write("", to: "hard")
     try await Command.run("ln", "-s", soft, alice.path)
     try await Command.run("ln", hard, alice.path)
     try await alice.locked {}

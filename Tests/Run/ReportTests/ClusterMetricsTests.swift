@@ -12,8 +12,10 @@ struct ClusterMetricsTests {
   @Test func whatIsNotKnownHasNoSample() {
     var server = HostStatus(name: "a", address: "", roles: [], units: [:], worker: false)
     var lost = server
-    (server.rebootReasons, server.snapshotTime) = (["glibc was updated"], 50)
-    (lost.name, lost.fault) = ("b", "no answer")
+    server.rebootReasons = ["glibc was updated"]
+    server.snapshotTime = 50
+    lost.name = "b"
+    lost.fault = "no answer"
     var metrics = ClusterMetrics(cluster: "c", time: Timestamp(seconds: 100))
     metrics.add([server, lost], snapshotHours: 6)
     metrics.add([CertificateStatus(name: "\"d\\\n", signedBy: "", daysLeft: 99, daysToRenewal: -1)])

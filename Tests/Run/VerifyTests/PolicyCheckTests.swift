@@ -78,7 +78,8 @@ import Values
   func theSpecsEngineMustBlock(cni: CNIType, policy: PolicyEngine, end: String) {
     var network = NetworkSpec()
     #expect(PolicyChecks.engineCommand(of: network) == nil)
-    (network.cni, network.policy) = (cni, policy)
+    network.cni = cni
+    network.policy = policy
     let checks = PolicyReport(nodes: ["a", "b"], admitted: Self.open, other: Self.open)
       .checks(from: "a", userPolicies: 0, engineCommand: PolicyChecks.engineCommand(of: network))
     #expect(checks.map(\.passed) == [false, false])

@@ -19,7 +19,8 @@ extension JSONValue {
   private var isNested: Bool { !object.isEmpty || !array.isEmpty }
 
   private static func lines(of entry: Entry) -> [String] {
-    let (key, lines) = (plainOrQuoted(entry.key), entry.value.lines)
+    let key = plainOrQuoted(entry.key)
+    let lines = entry.value.lines
     return entry.value.isNested
       ? ["\(key):"] + lines.map { "  " + $0 } : lines.map { "\(key): \($0)" }
   }

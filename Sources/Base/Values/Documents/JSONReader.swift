@@ -125,10 +125,13 @@ private struct JSONReader {
 
   /// Skips the rest of an array; returns false if it has no end.
   private mutating func skipArray() -> Bool {
-    let (quote, escape): (UInt8, UInt8) = (UInt8(ascii: "\""), UInt8(ascii: "\\"))
-    let (opening, closing): (UInt8, UInt8) = (UInt8(ascii: "["), UInt8(ascii: "]"))
+    let quote: UInt8 = UInt8(ascii: "\"")
+    let escape: UInt8 = UInt8(ascii: "\\")
+    let opening: UInt8 = UInt8(ascii: "[")
+    let closing: UInt8 = UInt8(ascii: "]")
     let end: Int = bytes.count
-    var (open, isInString): (Int, Bool) = (1, false)
+    var open: Int = 1
+    var isInString: Bool = false
     while open > 0, position < end {
       let byte: UInt8 = bytes[position]
       position += 1

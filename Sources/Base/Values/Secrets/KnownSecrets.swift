@@ -39,7 +39,8 @@ struct KnownSecrets: Sendable {
   /// Returns the places of all pieces; they may overlap.
   func ranges(in text: [UInt8]) -> [Range<Int>] {
     var found: [Range<Int>] = []
-    var (head, end) = (UInt32(0), 0)
+    var head = UInt32(0)
+    var end = 0
     while end < text.count {
       head = head << 8 | UInt32(text[end])
       end += 1

@@ -106,7 +106,8 @@ struct StatusCommand: ConsoleCommand {
   }
 
   private func metrics(_ session: ClusterSession, _ console: Console) async throws -> String {
-    let (cluster, operation) = (session.cluster, StatusOperation(session))
+    let cluster = session.cluster
+    let operation = StatusOperation(session)
     let (hosts, findings) = try await operation.run()
     let snapshots = cluster.etcd.snapshots
     var metrics = ClusterMetrics(cluster: cluster.name, time: .now())

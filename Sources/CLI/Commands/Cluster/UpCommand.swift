@@ -138,7 +138,8 @@ extension ApplyOperation.Outcome {
     case .declined: throw Declined()
     case .unchanged(var plan, let checks, let left):
       plan.leftovers = left.leftovers.map(\.description)
-      (report, leftOut) = (CheckReport(checks), left)
+      report = CheckReport(checks)
+      leftOut = left
       if output == .json {
         await console.out(try jsonText(plan))
       } else {
@@ -147,7 +148,8 @@ extension ApplyOperation.Outcome {
       if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
     case .applied(var plan, let checks, let left):
       plan.leftovers = left.leftovers.map(\.description)
-      (report, leftOut) = (CheckReport(checks), left)
+      report = CheckReport(checks)
+      leftOut = left
       if output == .json { await console.out(try jsonText(plan)) }
       if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
       // kubectl needs the new certificate.

@@ -153,7 +153,9 @@ struct SpecOptions: ParsableArguments {
     var spec = try await source.read(agreed: text, console) {
       isUnattended ? SavedFiles.kept($0, in: state) : nil
     }
-    (spec.manifests, spec.charts, spec.usesCharts) = ([], [], false)
+    spec.manifests = []
+    spec.charts = []
+    spec.usesCharts = false
     return try await session(spec, text: text, console, needsRelease: true, .recorded) {
       isUnattended ? try await body($0) : try await $0.diagnosing(body)
     }

@@ -11,7 +11,10 @@ struct WaitStatus {
 
   /// Returns the status for the latest reason why `what` is not true yet.
   mutating func status(_ what: String, reason: String, at now: ContinuousClock.Instant) -> String {
-    if what != self.what { (self.what, began) = (what, now) }
+    if what != self.what {
+      self.what = what
+      began = now
+    }
     let isLong = now - began >= Self.usualLength && !reason.isEmpty
     return "waiting until \(what)" + (isLong ? ": \(reason)" : "")
   }

@@ -86,7 +86,8 @@ struct INIFile: Sendable, Equatable {
           names.append(name)
           entries[name] = [:]
         }
-        (section, last) = (name, nil)
+        section = name
+        last = nil
       } else {
         guard let sign = body.firstIndex(where: { $0 == "=" || $0 == ":" }) else {
           throw fault("expected KEY = VALUE, [section] or a comment", file, number)

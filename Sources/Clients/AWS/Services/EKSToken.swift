@@ -108,7 +108,8 @@ package struct ExecInfo: Sendable, Equatable {
   /// awscli has the same default: customizations/eks/get_token.py, discover_api_version.
   package init(_ text: String?) {
     guard let text, !text.isEmpty else {
-      (apiVersion, warning) = (.v1beta1, nil)
+      apiVersion = .v1beta1
+      warning = nil
       return
     }
     guard let info = try? JSONDecoder().decode(Info.self, from: Data(text.utf8)) else {
@@ -117,7 +118,8 @@ package struct ExecInfo: Sendable, Equatable {
       return
     }
     if let version = ExecCredential.APIVersion(rawValue: info.apiVersion) {
-      (apiVersion, warning) = (version, nil)
+      apiVersion = version
+      warning = nil
     } else {
       apiVersion = .v1beta1
       warning = "KUBERNETES_EXEC_INFO has an unknown apiVersion; using v1beta1"

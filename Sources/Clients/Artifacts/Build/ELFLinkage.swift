@@ -41,7 +41,9 @@ private struct Reader {
 
   /// Far above the number of headers, libraries and versions in a real binary.
   private static let longestTable = 256
-  private static let (interpreterType, versionNeedsType, weakFlag) = (3, 0x6fff_fffe, 2)
+  private static let interpreterType = 3
+  private static let versionNeedsType = 0x6fff_fffe
+  private static let weakFlag = 2
 
   func loader(word: Int) -> String? {
     let headers = table(at: number(at: 24 + word, size: word), sizeAt: 30 + 3 * word)
@@ -64,7 +66,8 @@ private struct Reader {
 
   /// Returns the offsets of a table's entries, whose size and count are at `field`.
   private func table(at start: Int, sizeAt field: Int) -> [Int] {
-    let (size, count) = (number(at: field, size: 2), number(at: field + 2, size: 2))
+    let size = number(at: field, size: 2)
+    let count = number(at: field + 2, size: 2)
     return (0..<min(count, Self.longestTable)).map { start + $0 * size }
   }
 

@@ -64,7 +64,8 @@ enum PauseBinary {
   ///
   /// Source: elf(5).
   private static func executable(machine: UInt64, code: [UInt8]) -> [UInt8] {
-    let (base, headers): (UInt64, UInt64) = (0x40_0000, 64 + 2 * 56)
+    let base: UInt64 = 0x40_0000
+    let headers: UInt64 = 64 + 2 * 56
     let size = headers + UInt64(code.count)
     func fields(_ size: Int, _ values: UInt64...) -> [UInt8] {
       values.flatMap { littleEndian($0, size: size) }

@@ -27,7 +27,8 @@ struct ArtifactDownloader: Sendable {
     var waiting = ArraySlice(try await offers(of: releases, request))
     try await withThrowingTaskGroup(of: (Substring, (Download.Outcome, SourceResult)).self) {
       group in
-      var (running, done) = (0, 0)
+      var running = 0
+      var done = 0
       while true {
         while running < Self.width, let offer = waiting.popFirst() {
           running += 1
@@ -68,7 +69,8 @@ struct ArtifactDownloader: Sendable {
     _ offer: RemoteMetadata,
     _ request: ArtifactRequest
   ) async throws -> (outcome: Download.Outcome, result: SourceResult) {
-    let (release, expectation) = (offer.release, offer.expectation)
+    let release = offer.release
+    let expectation = offer.expectation
     var noted = SourceResult()
     for remote in remoteFiles(of: offer, request) {
       try remote.write()

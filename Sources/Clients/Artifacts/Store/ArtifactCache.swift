@@ -102,7 +102,9 @@ struct ArtifactCache: Sendable {
     -> StoredArtifact
   {
     var artifact = artifact
-    let (name, path, remote) = (artifact.name, artifact.path, RemoteFile(at: artifact.path))
+    let name = artifact.name
+    let path = artifact.path
+    let remote = RemoteFile(at: artifact.path)
     artifact.digest = try verified ?? LocalFile.digest(of: temporary)
     do {
       let archive: Digest? = artifact.member == nil ? nil : artifact.published

@@ -20,7 +20,8 @@ struct EtcdRelease {
 
   /// The releases that its variables name; none if the binary has another layout.
   var all: [KubernetesVersion] {
-    let (segments, word) = (segments, word)
+    let segments = segments
+    let word = word
     var found: Set<KubernetesVersion> = []
     for data in segments.filter(\.isWritable).map(\.content) {
       for place in stride(from: data.startIndex + word, to: data.endIndex, by: word)

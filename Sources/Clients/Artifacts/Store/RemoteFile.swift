@@ -78,7 +78,8 @@ extension ArtifactStore {
     }
     guard !remote().isEmpty else { return }
     try await CacheLock.hold(cache, progress: progress) {
-      let (files, start) = (remote(), ContinuousClock.now)
+      let files = remote()
+      let start = ContinuousClock.now
       let stage = "fetch the binaries that this machine needs"
       await progress(.progress(stage: stage, done: 0, total: files.count))
       try await withThrowingTaskGroup(of: Void.self) { group in

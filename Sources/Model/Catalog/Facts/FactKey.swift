@@ -118,7 +118,8 @@ extension FactKey {
   ///       1.37 3.7.1 was 3.7.0 # 1.37 release notes, PR #140333
   private static let table: [String: [FactStep]] = {
     var table: [String: [FactStep]] = [:]
-    var (fact, usual) = ("", "")
+    var fact = ""
+    var usual = ""
     for line in String(decoding: PackageResources.facts_txt, as: UTF8.self).split(separator: "\n")
     where !line.hasPrefix("#") {
       let parts = line.split(separator: "#", maxSplits: 1)
@@ -132,7 +133,8 @@ extension FactKey {
           FactStep(since: since, value: value, previous: previous, source: source ?? usual)
         )
       } else {
-        (fact, usual) = (words[0], source ?? "")
+        fact = words[0]
+        usual = source ?? ""
       }
     }
     return table

@@ -27,7 +27,8 @@ package struct ReleaseStatus: Sendable, Equatable {
   package func notes(at now: Timestamp) -> [String] {
     var notes: [String] = []
     if let end = endOfLife, end <= now.advanced(bySeconds: Self.noticeDays * 86_400) {
-      let (name, day) = ("Kubernetes \(version.minor)", end.description.prefix(10))
+      let name = "Kubernetes \(version.minor)"
+      let day = end.description.prefix(10)
       let news: String =
         end <= now
         ? "\(name) reached its end of life on \(day), and gets no security fixes."

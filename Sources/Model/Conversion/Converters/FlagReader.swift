@@ -32,7 +32,8 @@ enum FlagReader {
     var rest = words[...]
     var flags: [Flag] = []
     while let word = rest.popFirst() {
-      let (index, place) = (rest.startIndex, word.source)
+      let index = rest.startIndex
+      let place = word.source
       if !word.text.hasPrefix("-") {
         draft.sourceSettings.divide(
           place,

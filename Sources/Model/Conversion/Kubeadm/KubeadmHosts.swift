@@ -128,7 +128,8 @@ struct KubeadmHosts {
     )
 
     let own = flags.filter { Self.ownFlags.contains($0.name) }
-    let (name, address) = (registration?["name"], server?["localAPIEndpoint"]?["advertiseAddress"])
+    let name = registration?["name"]
+    let address = server?["localAPIEndpoint"]?["advertiseAddress"]
     // `kubeadm config print` writes 1.2.3.4 as a placeholder.
     let isChosen = !draft.same(address, as: "1.2.3.4", "0.0.0.0", "::")
     guard hosts.count == 1 || Self.isInit(node) else {

@@ -115,10 +115,10 @@ struct KubesprayControlPlane {
   }
 
   private func setEndpoint(_ draft: inout SpecDraft) {
-    let (balancer, domain) = (
-      cluster["loadbalancer_apiserver"], cluster["apiserver_loadbalancer_domain_name"]
-    )
-    let (address, listener) = (balancer?["address"], cluster["kube_apiserver_port"])
+    let balancer = cluster["loadbalancer_apiserver"]
+    let domain = cluster["apiserver_loadbalancer_domain_name"]
+    let address = balancer?["address"]
+    let listener = cluster["kube_apiserver_port"]
     let apiPort = listener?.text ?? "6443"
     var port = "6443"
     if cluster.isOn("kube_vip_enabled", &draft),

@@ -80,7 +80,8 @@ struct KubesprayHosts {
     _ path: SpecPath,
     _ draft: inout SpecDraft
   ) {
-    let (user, port) = (ssh("user", bastion) ?? ssh("user", host), ssh("port", bastion))
+    let user = ssh("user", bastion) ?? ssh("user", host)
+    let port = ssh("port", bastion)
     let jump = HostConverter.jump(user: user?.text, address: address(bastion), port: port?.text)
     draft.set(path["jump"], jump, from: [ssh("address", bastion), user, port], .kept)
     draft.warn(ssh("identityFile", bastion), "add the bastion's key to your agent or to ssh_config")
@@ -89,7 +90,8 @@ struct KubesprayHosts {
   private func setAddresses(_ own: Own, _ path: SpecPath, _ draft: inout SpecDraft) {
     var sources: [Source?] = []
     for family in cluster.families(&draft) {
-      let (bound, access) = (own[family.address], own["access_\(family.address)"])
+      let bound = own[family.address]
+      let access = own["access_\(family.address)"]
       sources.append(bound)
       guard let text = access?.text else { continue }
       if draft.same(access, as: .string(bound?.text ?? "")) { continue }

@@ -41,7 +41,8 @@ struct KubesprayNetwork {
   }
 
   private func setPodNetwork(_ draft: inout SpecDraft) {
-    let (plugin, path) = (cluster["kube_network_plugin"], SpecDraft.network["cni"])
+    let plugin = cluster["kube_network_plugin"]
+    let path = SpecDraft.network["cni"]
     switch cluster.podNetwork {
     case "calico", "cilium", "flannel", "none":
       PodNetworkConverter.set(
@@ -66,7 +67,8 @@ struct KubesprayNetwork {
   }
 
   private func setKubeProxy(_ draft: inout SpecDraft) {
-    let (mode, path) = (cluster["kube_proxy_mode"], SpecDraft.network["proxy"])
+    let mode = cluster["kube_proxy_mode"]
+    let path = SpecDraft.network["proxy"]
     var isRemoved = cluster.isOn("kube_proxy_remove", &draft)
     if cluster.podNetwork == "cilium" {
       let name = "cilium_kube_proxy_replacement"
@@ -74,7 +76,8 @@ struct KubesprayNetwork {
     }
     guard !isRemoved else { return draft.set(path["mode"], "none") }
     draft.set(path["mode"], .string(mode?.text ?? "ipvs"), from: mode)
-    let (ipvs, arp) = (path["config"]["ipvs"], "kube_proxy_strict_arp")
+    let ipvs = path["config"]["ipvs"]
+    let arp = "kube_proxy_strict_arp"
     if cluster.isOn(arp, &draft) { draft.set(ipvs["strictARP"], true, from: cluster[arp]) }
     draft.copy(cluster["kube_proxy_scheduler"], to: ipvs["scheduler"])
     if let metrics = cluster["kube_proxy_metrics_bind_address"],

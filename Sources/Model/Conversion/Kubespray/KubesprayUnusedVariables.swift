@@ -102,7 +102,8 @@ struct KubesprayUnusedVariables {
     let idle = idlePrefixes(&draft)
     var named: Set<String> = []
     for variable in cluster.variables.all {
-      let (name, source) = (variable.name, variable.source)
+      let name = variable.name
+      let source = variable.source
       if idle.contains(where: { name.hasPrefix($0) }), !Self.independent.contains(name) { continue }
       if let value = Self.ours[name] {
         if draft.same(source, as: value) && variable.unresolved.isEmpty { continue }
@@ -124,7 +125,8 @@ struct KubesprayUnusedVariables {
   }
 
   private func close(_ variable: AnsibleVariables.Variable, _ draft: inout SpecDraft) {
-    let (name, source) = (variable.name, variable.source)
+    let name = variable.name
+    let source = variable.source
     for place in variable.unresolved {
       draft.sourceSettings.omit(place, "only Ansible resolves templates and vault values")
     }

@@ -49,8 +49,11 @@ package struct ClusterAdoption: Sendable {
     }
     let closed: JSONValue = adoptionDraft.close()
     let spec: JSONValue = Self.sharingFiles(closed, ofServers: adoptionDraft.serverFiles)
-    (files, secrets) = (adoptionDraft.files, adoptionDraft.secrets.sorted())
-    (warnings, notes, faults) = (adoptionDraft.warnings, adoptionDraft.notes, adoptionDraft.faults)
+    files = adoptionDraft.files
+    secrets = adoptionDraft.secrets.sorted()
+    warnings = adoptionDraft.warnings
+    notes = adoptionDraft.notes
+    faults = adoptionDraft.faults
     let comments: [String] =
       ["Written by `kubewright adopt`. It keeps the cluster's behaviour."]
       + warnings.map { "After `up`, \($0)" }

@@ -87,7 +87,8 @@ extension ComponentAdoption {
     func walk(_ source: Source, _ levels: [String]) -> JSONValue {
       .ordered(
         source.members.compactMap { key, field -> JSONValue.Entry? in
-          let (levels, value): ([String], JSONValue) = (levels + [key], field.node.value)
+          let levels: [String] = levels + [key]
+          let value: JSONValue = field.node.value
           let isWhole: Bool = field.members.isEmpty || key == "featureGates"
           guard isWhole else { return (key, walk(field, levels)) }
           let hasAdoption: Bool =
@@ -122,7 +123,8 @@ extension ComponentAdoption {
     _ kind: ConfigKind,
     _ adoptionDraft: inout AdoptionDraft
   ) -> Bool {
-    let (name, names): (String, SettingNames) = (levels.joined(separator: "."), .fields(kind))
+    let name: String = levels.joined(separator: ".")
+    let names: SettingNames = .fields(kind)
     let own: OwnedSettingValues = OwnedSettingValues(cluster, on: host)
     let isPlain: Bool = value.array.isEmpty && value.object.isEmpty
     let isSecret: Bool =

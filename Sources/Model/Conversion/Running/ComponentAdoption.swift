@@ -20,7 +20,9 @@ struct ComponentAdoption {
     at index: Int,
     in cluster: ClusterSpec
   ) {
-    (self.component, self.running, self.cluster) = (component, running, cluster)
+    self.component = component
+    self.running = running
+    self.cluster = cluster
     hostPath = SpecDraft.hosts[index]
     var host: HostSpec = cluster.hosts[index]
     let byFlag: Bool? = component["fail-swap-on"].map { $0.lowercased() != "false" }
@@ -123,7 +125,8 @@ struct ComponentAdoption {
 
   /// Returns whether a flag is unnecessary in the spec, or cannot be expressed there.
   private func settles(_ flag: Flag, _ adoptionDraft: inout AdoptionDraft) -> Bool {
-    let (name, value): (String, String) = (flag.name, flag.value)
+    let name: String = flag.name
+    let value: String = flag.value
     let isRepeated: Bool = component.flags[name]?.count ?? 0 > 1
     let adoption: ComponentSetting.Adoption? =
       switch (server, name) {
@@ -186,7 +189,9 @@ struct ComponentAdoption {
 
   /// Returns whether it has dealt with a flag that `FlagConverter` cannot take as it is.
   private func carries(_ flag: Flag, _ adoptionDraft: inout AdoptionDraft) -> Bool {
-    let (name, value, source): (String, String, Source) = (flag.name, flag.value, flag.source)
+    let name: String = flag.name
+    let value: String = flag.value
+    let source: Source = flag.source
     let own: SpecPath = path["flags"][name]
     switch (server, name) {
     case (nil, "feature-gates"): adoptionDraft.draft.set(own, .string(value), from: source)

@@ -193,9 +193,8 @@ extension RunningComponent {
     guard keys.count > 2, keys[0] == "plugins", keys[1].hasPrefix("io.containerd.cri.v1.") else {
       return keys
     }
-    let (cri, rest): ([String], [String]) = (
-      ["plugins", "io.containerd.grpc.v1.cri"], Array(keys[2...])
-    )
+    let cri: [String] = ["plugins", "io.containerd.grpc.v1.cri"]
+    let rest: [String] = Array(keys[2...])
     let moved: [String] = [
       "snapshotter", "disable_snapshot_annotations", "discard_unpacked_layers",
     ]

@@ -101,7 +101,8 @@ struct FileAdoption {
     adoptionDraft.draft.emptyIsUnset(in: file)
     for (index, entry) in (file?["jwt"]?.items ?? []).enumerated() {
       let path: SpecPath = SpecDraft.controlPlane["oidc"][index]
-      let (issuer, mappings): (Source?, Source?) = (entry["issuer"], entry["claimMappings"])
+      let issuer: Source? = entry["issuer"]
+      let mappings: Source? = entry["claimMappings"]
       adoptionDraft.draft.copy(issuer?["url"], to: path["issuerURL"], .kept)
       adoptionDraft.draft.copy(issuer?["audiences"]?.items.first, to: path["clientID"], .kept)
       adoptionDraft.draft.same(issuer?["audienceMatchPolicy"], as: "MatchAny")

@@ -11,7 +11,8 @@ package struct DataDisks: Sendable, Equatable, Codable {
     package var device: String?
 
     package init(_ point: String, device: String? = nil) {
-      (self.point, self.device) = (point, device)
+      self.point = point
+      self.device = device
     }
   }
 

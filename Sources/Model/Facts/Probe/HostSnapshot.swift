@@ -12,7 +12,8 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
   package var ageSeconds: Int
 
   package init(path: String, ageSeconds: Int) {
-    (self.path, self.ageSeconds) = (path, ageSeconds)
+    self.path = path
+    self.ageSeconds = ageSeconds
   }
 
   /// Reads the age and the path in a line of the probe.

@@ -34,7 +34,8 @@ extension RebootReason {
 
   /// Returns the reasons in the output of `script`, which is untrusted; nil if there are none.
   package static func all(in output: String) -> [Self]? {
-    var (reader, running) = (RebootReader(), "")
+    var reader = RebootReader()
+    var running = ""
     for line in output.split(separator: "\n") {
       let words = line.split(separator: " ", maxSplits: 1).map { ProbeReader.printable("\($0)") }
       guard words.count == 2 else { continue }

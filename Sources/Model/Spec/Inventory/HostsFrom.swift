@@ -109,7 +109,8 @@ struct HostsFrom: Sendable {
       let root = try YAMLReader.document(text, file: start.file)
       if let root, isJSON { return root }
       if root == nil {
-        (position, message) = (start, "the file is empty: check the command that writes it")
+        position = start
+        message = "the file is empty: check the command that writes it"
       }
     } catch {
       position = error.diagnostic.position

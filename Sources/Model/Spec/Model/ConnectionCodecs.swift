@@ -18,7 +18,8 @@ extension Codec where Value == String {
       pattern: "^[A-Za-z0-9_:][A-Za-z0-9_.:-]*$"
     ) { (text) throws(ParseError) in
       if SSHSyntax.isHost(text) { return text }
-      var (host, advice) = (text, [String]())
+      var host = text
+      var advice = [String]()
       if let at = host.lastIndex(of: "@") {
         host = String(host[host.index(after: at)...])
         advice.append("the user in ssh.user")

@@ -6,7 +6,8 @@ import Values
 package enum DeferredChanges {
   /// Returns a warning for each such key, which says how to finish its change.
   package static func warnings(from previous: ClusterSpec, to wanted: ClusterSpec) -> [String] {
-    let (old, new) = (ClusterModel.codec.write(previous), ClusterModel.codec.write(wanted))
+    let old = ClusterModel.codec.write(previous)
+    let new = ClusterModel.codec.write(wanted)
     return warnings(ClusterModel.shapes, at: "", old, new).distinct
   }
 
@@ -17,7 +18,8 @@ package enum DeferredChanges {
     _ after: JSONValue?
   ) -> [String] {
     fields.flatMap { field -> [String] in
-      let (old, new) = (field.value(in: before), field.value(in: after))
+      let old = field.value(in: before)
+      let new = field.value(in: after)
       guard old != new else { return [] }
       let key: String = path + field.key
       var found: [String] = []

@@ -56,7 +56,8 @@ enum AccessRules {
   ) { spec, context in
     for (index, provider) in spec.controlPlane.oidc.enumerated() {
       let path = context.isWritten(oidc[index]) ? oidc[index] : oidc
-      let (url, earlier) = (path["issuerURL"], spec.controlPlane.oidc[..<index])
+      let url = path["issuerURL"]
+      let earlier = spec.controlPlane.oidc[..<index]
       guard context.isSound(url) else { continue }
       let twin = earlier.first {
         overlap($0.usernamePrefix, provider.usernamePrefix)

@@ -57,8 +57,14 @@ enum ControlPlaneRules {
     }
     if isEKS, !context.isWritten(cni) { spec.network.cni = .none }
     // EKS runs kube-proxy, so the mode of the spec has no effect. Charts are not even fetched.
-    if isEKS { (spec.network.proxyMode, spec.charts) = (NetworkSpec().proxyMode, []) }
-    if isEKS { (spec.addons.loadBalancer, spec.addons.ingress) = (nil, IngressType.none) }
+    if isEKS {
+      spec.network.proxyMode = NetworkSpec().proxyMode
+      spec.charts = []
+    }
+    if isEKS {
+      spec.addons.loadBalancer = nil
+      spec.addons.ingress = IngressType.none
+    }
     return spec
   }
 

@@ -40,7 +40,8 @@ enum NetworkRules {
       family == .ipv6 ? .ipv6 : NetworkSpec()
     }
     if let stated = statedFamilies(spec, context), !spec.isEKS {
-      let (first, second) = (usual(stated[0]), stated.dropFirst().first.map(usual))
+      let first = usual(stated[0])
+      let second = stated.dropFirst().first.map(usual)
       if !context.isWritten(podCIDR) {
         spec.network.podCIDRs = PerFamily(first.podCIDR, second?.podCIDR)
       }

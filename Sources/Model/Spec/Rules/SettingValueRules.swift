@@ -111,7 +111,8 @@ enum SettingValueRules {
     "kube-proxy's `config` needs a kube-proxy, and sets the size of the conntrack table only with "
       + "`conntrack: proxy`."
   ) { spec, context in
-    let (path, config) = (SpecPath("spec", "network", "proxy", "config"), spec.network.proxyConfig)
+    let path = SpecPath("spec", "network", "proxy", "config")
+    let config = spec.network.proxyConfig
     if spec.network.proxyMode == .none, !config.entries.isEmpty {
       context.warning(path, "has no effect: with the mode none, no kube-proxy runs")
     }

@@ -111,7 +111,8 @@ enum SystemRules {
   ) { spec, context in
     for (path, host) in context.hosts(of: spec, with: "kubelet") where host.roles.contains(.worker)
     {
-      let (field, flag) = (host.kubelet.config["failSwapOn"], host.kubelet.flags["fail-swap-on"])
+      let field = host.kubelet.config["failSwapOn"]
+      let flag = host.kubelet.flags["fail-swap-on"]
       // The flag wins over the field.
       let byFlag = flag?.last.map { GoSyntax.boolean($0) == false }
       guard let allowsSwap = byFlag ?? field.map({ $0 == .bool(false) }) else { continue }

@@ -131,7 +131,10 @@ package struct ChartSpec: Sendable, Equatable {
   /// Returns the entry after `resolved` has replaced each of its paths.
   func resolvingPaths(_ resolved: (String) -> String) -> Self {
     var entry = self
-    if isPath { (entry.chart, entry.written.text) = (resolved(chart), written.text ?? chart) }
+    if isPath {
+      entry.chart = resolved(chart)
+      entry.written.text = written.text ?? chart
+    }
     entry.values = values.map { if case .file(let path) = $0 { .file(resolved(path)) } else { $0 } }
     if let login { entry.login?.passwordFile = resolved(login.passwordFile) }
     return entry

@@ -172,7 +172,10 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   /// The current and previous token issuers, as the file lists them.
   var tokenIssuers: [String] {
     get { (tokenIssuer.map { [$0] } ?? []) + previousTokenIssuers }
-    set { (tokenIssuer, previousTokenIssuers) = (newValue.first, Array(newValue.dropFirst())) }
+    set {
+      tokenIssuer = newValue.first
+      previousTokenIssuers = Array(newValue.dropFirst())
+    }
   }
 
   /// The port that API servers listen on.

@@ -85,10 +85,14 @@ package struct NetworkSpec: Sendable, Equatable {
     guard let pods = podCIDRs.second, let services = serviceCIDRs.second,
       let prefix = nodePrefixes.second
     else { return [self] }
-    var (one, other) = (self, self)
-    (one.podCIDRs, other.podCIDRs) = (PerFamily(podCIDR), PerFamily(pods))
-    (one.serviceCIDRs, other.serviceCIDRs) = (PerFamily(serviceCIDR), PerFamily(services))
-    (one.nodePrefixes, other.nodePrefixes) = (PerFamily(nodePrefix), PerFamily(prefix))
+    var one = self
+    var other = self
+    one.podCIDRs = PerFamily(podCIDR)
+    other.podCIDRs = PerFamily(pods)
+    one.serviceCIDRs = PerFamily(serviceCIDR)
+    other.serviceCIDRs = PerFamily(services)
+    one.nodePrefixes = PerFamily(nodePrefix)
+    other.nodePrefixes = PerFamily(prefix)
     return [one, other]
   }
 

@@ -33,7 +33,9 @@ package struct WorkloadName: Sendable, Equatable, CustomStringConvertible {
     guard parts.count == 3, isName(parts[0]), isName(parts[2]),
       let kind = Kind(rawValue: String(parts[1]))
     else { return nil }
-    (namespace, self.kind, name) = (String(parts[0]), kind, String(parts[2]))
+    namespace = String(parts[0])
+    self.kind = kind
+    name = String(parts[2])
   }
 
   package var description: String { "\(namespace)/\(kind.rawValue)/\(name)" }

@@ -83,7 +83,8 @@ package enum Etcd: Component {
   /// ask the others. Initial members that predate this check are unchanged, because adding it would
   /// restart them.
   private static func isGuarded(_ context: HostContext) -> Bool {
-    let (paths, initial) = (context.facts.paths, context.etcdInitialCluster)
+    let paths = context.facts.paths
+    let initial = context.etcdInitialCluster
     guard (initial?.state ?? .new) == .new else { return false }
     return initial?.isGuarded == true || initial?.isRestored == true
       || paths.contains(bootstrapped.path)

@@ -56,7 +56,8 @@ enum HTTPProxy: Component {
   ///
   /// It names the host's subnet and not each host, so that a new worker restarts no runtime.
   private static func exceptions(_ context: HostContext) -> [String] {
-    let (cluster, network) = (context.cluster, context.cluster.network)
+    let cluster = context.cluster
+    let network = context.cluster.network
     let subnets = context.host.nodeIPs.all.map { address in
       context.facts.subnets?.first { $0.contains(address) } ?? CIDR(only: address)
     }

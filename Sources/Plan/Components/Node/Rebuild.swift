@@ -29,7 +29,8 @@ package struct Rebuild: Sendable {
   ]
 
   package init(of host: HostSpec, desired: [Resource], facts: HostFacts?) {
-    (self.host, self.desired) = (host, desired)
+    self.host = host
+    self.desired = desired
     let found: [String: String] = facts?.setup?.containerdFolders ?? [:]
     containerdRoot = host.runtime.containerd.root ?? found["root"] ?? "/var/lib/containerd"
     containerdState = found["state"] ?? "/run/containerd"
@@ -84,7 +85,9 @@ package struct Rebuild: Sendable {
     guard change.id.kind == Unit.kind, change.action == .start, units.contains(change.id.name)
     else { return change }
     var marked: Change = change
-    (marked.action, marked.summary, marked.isRebuild) = (.restart, "without its state", true)
+    marked.action = .restart
+    marked.summary = "without its state"
+    marked.isRebuild = true
     return marked
   }
 

@@ -22,7 +22,8 @@ package struct ReservedResources: Sendable, Equatable {
   /// Hybrid nodes reserve it. Source: aws/eks-hybrid, internal/kubelet/config.go.
   package init(cpus: Int, memoryGiB: Int) {
     milliCPU = Self.milliCPU(of: cpus)
-    var (rest, kept) = (memoryGiB, 0)
+    var rest = memoryGiB
+    var kept = 0
     for (size, percent) in [(4, 25), (4, 20), (8, 10), (112, 6), (Int.max, 2)] {
       let part = min(rest, size)
       kept += part * 1024 * percent / 100

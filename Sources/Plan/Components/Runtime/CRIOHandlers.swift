@@ -81,7 +81,8 @@ struct CRIOHandlers {
   // MARK: Handlers
 
   private func table(_ binary: HandlerBinary, _ keys: inout CRIOKeys) throws {
-    let (handler, path) = (binary.handler, binary.path)
+    let handler = binary.handler
+    let path = binary.path
     let reason = "Runs pods of the handler \(handler.name): \(handler.type.rawValue)."
     if HandlerRequest.isByTrust(handler.name, crio: minor) {
       try keys.set("runtime.runtime_untrusted_workload", .text(path), reason)

@@ -175,7 +175,8 @@ package enum Containerd: Component {
   /// Returns the file with the settings of the spec.
   /// - Throws: `Failure` (`preflight`) if containerd would lose track of running containers.
   private static func patched(_ text: String, _ context: HostContext) throws -> String {
-    let (wanted, facts) = (context.host.runtime.containerd, context.facts)
+    let wanted = context.host.runtime.containerd
+    let facts = context.facts
     var file = TOMLPatch(text)
     if wanted.source == .project, let kernel = facts.kernelVersion,
       Minor(kernel.major, kernel.minor) < Catalog.firstKernelWithUnprivilegedPorts

@@ -47,7 +47,10 @@ struct RepositoryKey: Sendable, Equatable {
     }
   }
 
-  private static let (signature, publicKey, userID, subkey) = (2, 6, 13, 14)
+  private static let signature = 2
+  private static let publicKey = 6
+  private static let userID = 13
+  private static let subkey = 14
 
   /// Takes the next packet from `rest`; returns nil after the last.
   private static func packet(_ rest: inout ArraySlice<UInt8>) -> (Int, ArraySlice<UInt8>)? {

@@ -24,7 +24,8 @@ package struct HostDisks {
 
   /// Reports mounts that hide the files with which a running service has started.
   package var lateMount: Failure? {
-    var (points, units): ([String], [String]) = ([], [])
+    var points: [String] = []
+    var units: [String] = []
     // The kubelet keeps no files among the local volumes.
     for directory in directories where directory.path != DataDisks.localVolumes {
       guard let unit = directory.unit else { continue }
@@ -35,7 +36,8 @@ package struct HostDisks {
       if !late.isEmpty { units.append(unit) }
     }
     guard !points.isEmpty else { return nil }
-    let (names, services) = (Self.list(points.distinct), units.distinct)
+    let names = Self.list(points.distinct)
+    let services = units.distinct
     return Failure(
       .preflight,
       host: host,
@@ -106,9 +108,11 @@ package struct HostDisks {
       before.links[$0.path] != nil && now.links[$0.path] == nil
     }
     guard !lost.isEmpty else { return nil }
-    var (why, commands): ([String], [String]) = ([], [])
+    var why: [String] = []
+    var commands: [String] = []
     for directory in lost {
-      let (path, target) = (Shell.quote(directory.path), before.links[directory.path] ?? "")
+      let path = Shell.quote(directory.path)
+      let target = before.links[directory.path] ?? ""
       why.append("\(directory.path) pointed to \(target) at the last run")
       commands.append("{ [ ! -e \(path) ] || mv \(path) \(path).without-link; }")
       commands.append("ln -s \(Shell.quote(target)) \(path)")

@@ -80,8 +80,10 @@ package struct APIEvidence: Sendable {
       guard let target = object["spec"]?["service"],
         let condition = object.conditions(with: "False").first(where: { $0["type"] == "Available" })
       else { return nil }
-      (name, message) = (object.objectName, condition["message"]?.string ?? "")
-      (namespace, service) = (target["namespace"]?.string ?? "", target["name"]?.string ?? "")
+      name = object.objectName
+      message = condition["message"]?.string ?? ""
+      namespace = target["namespace"]?.string ?? ""
+      service = target["name"]?.string ?? ""
     }
   }
 
@@ -99,7 +101,8 @@ package struct APIEvidence: Sendable {
         since.advanced(bySeconds: 60) < now,
         conditions.contains(where: { $0["type"] == "NamespaceFinalizersRemaining" })
       else { return nil }
-      (name, messages) = (object.objectName, conditions.compactMap { $0["message"]?.string })
+      name = object.objectName
+      messages = conditions.compactMap { $0["message"]?.string }
     }
   }
 

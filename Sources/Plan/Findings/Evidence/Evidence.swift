@@ -35,7 +35,8 @@ package struct Evidence: Sendable {
   package var unchecked: [String] = []
 
   package init(_ cluster: ClusterSpec, hosts: [HostEvidence]) {
-    (self.cluster, self.hosts) = (cluster, hosts)
+    self.cluster = cluster
+    self.hosts = hosts
   }
 
   func hosts(with role: Role) -> [HostEvidence] { hosts.filter { $0.spec.roles.contains(role) } }
@@ -81,7 +82,10 @@ package struct Expiry: Sendable {
   package var locksOut = false
 
   package init(name: String, daysLeft: Int, isLate: Bool, others: Int, remedy: String) {
-    (self.name, self.daysLeft, self.isLate) = (name, daysLeft, isLate)
-    (self.others, self.remedy) = (others, remedy)
+    self.name = name
+    self.daysLeft = daysLeft
+    self.isLate = isLate
+    self.others = others
+    self.remedy = remedy
   }
 }

@@ -13,7 +13,10 @@ package struct FailedChecks: Sendable, Equatable, Codable {
   let time: String
 
   package init(count: Int, host: String?, involving: Int, examples: [String], time: Timestamp) {
-    (self.count, self.host, self.involving) = (count, host, involving)
-    (self.examples, self.time) = (examples, time.description)
+    self.count = count
+    self.host = host
+    self.involving = involving
+    self.examples = examples
+    self.time = time.description
   }
 }

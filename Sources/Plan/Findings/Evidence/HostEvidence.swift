@@ -60,7 +60,10 @@ package struct HostConflict: Sendable {
   let kind: Kind
   let failure: Failure
 
-  package init(_ kind: Kind, _ failure: Failure) { (self.kind, self.failure) = (kind, failure) }
+  package init(_ kind: Kind, _ failure: Failure) {
+    self.kind = kind
+    self.failure = failure
+  }
 }
 
 /// The status that an etcd member reports.

@@ -13,7 +13,9 @@ extension HostSample {
   package static func script(for host: HostSpec, in cluster: ClusterSpec, limit: Duration) -> String
   {
     var units = cluster.services(on: host).map(\.unit)
-    var (directories, certificates, others) = ([String](), [String](), ["network", "installed"])
+    var directories: [String] = []
+    var certificates: [String] = []
+    var others = ["network", "installed"]
     if host.roles.contains(.etcd) {
       units.append(EtcdSnapshots.service)
       directories += ["/var/lib/etcd", HostSnapshot.directory]

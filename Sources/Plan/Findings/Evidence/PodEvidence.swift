@@ -21,10 +21,12 @@ package struct StuckPod: Sendable {
 
   /// `reason` and `message` are those of the kubelet's event.
   package init(_ pod: JSONValue, reason: String, message: String) {
-    let (metadata, spec): (JSONValue?, JSONValue?) = (pod["metadata"], pod["spec"])
+    let metadata: JSONValue? = pod["metadata"]
+    let spec: JSONValue? = pod["spec"]
     namespace = metadata?["namespace"]?.string ?? ""
     owner = metadata?["ownerReferences"]?[0]?["name"]?.string ?? metadata?["name"]?.string ?? ""
-    (self.reason, self.message) = (reason, message)
+    self.reason = reason
+    self.message = message
     let security: JSONValue? = spec?["securityContext"]
     let wishes: [JSONValue?] = [
       spec?["runtimeClassName"], spec?["hostUsers"], spec?["setHostnameAsFQDN"],
@@ -72,7 +74,9 @@ package struct SystemPod: Sendable {
   let problem: Failure
 
   package init(_ pod: JSONValue, of workload: String, _ state: State, _ problem: Failure) {
-    (self.workload, self.state, self.problem) = (workload, state, problem)
+    self.workload = workload
+    self.state = state
+    self.problem = problem
     isAgent = pod["spec"]?["hostNetwork"] == true
     since = pod.readinessChange
   }
@@ -96,7 +100,10 @@ package struct TrafficProbe: Sendable {
     works: Bool
   ) {
     self.address = address
-    (self.source, self.target, self.host, self.works) = (source, target, host, works)
+    self.source = source
+    self.target = target
+    self.host = host
+    self.works = works
   }
 }
 

@@ -28,9 +28,9 @@ package struct WaitingPod: Sendable {
 
   /// Returns nil for a pod that is new, or that may be waiting for its own dependencies.
   package init?(_ pod: JSONValue, at now: Timestamp) {
-    let (metadata, spec, status): (JSONValue?, JSONValue?, JSONValue?) = (
-      pod["metadata"], pod["spec"], pod["status"]
-    )
+    let metadata: JSONValue? = pod["metadata"]
+    let spec: JSONValue? = pod["spec"]
+    let status: JSONValue? = pod["status"]
     let scheduled: JSONValue? = status?["conditions"]?.array.first { $0["type"] == "PodScheduled" }
     let since: JSONValue? = scheduled?["lastTransitionTime"] ?? metadata?["creationTimestamp"]
     guard metadata?["deletionTimestamp"] == nil, Self.isOld(since, at: now) else { return nil }
@@ -108,9 +108,8 @@ package struct WaitingPod: Sendable {
 extension JSONValue {
   /// Whether a Deployment waits for the controller manager: for a reaction, or for its first pod.
   package var awaitsController: Bool {
-    let (generation, status): (Int, JSONValue?) = (
-      self["metadata"]?["generation"]?.integer ?? 0, self["status"]
-    )
+    let generation: Int = self["metadata"]?["generation"]?.integer ?? 0
+    let status: JSONValue? = self["status"]
     let isRefused: Bool = conditions(with: "False").contains {
       $0["reason"] == "ReplicaSetCreateError"
     }

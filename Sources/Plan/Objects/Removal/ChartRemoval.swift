@@ -86,7 +86,8 @@ package struct ChartRemoval: Sendable {
 
   /// Hooks may differ at each rendering, so they are stored once for each chart and its values.
   private mutating func store(_ release: Release, _ record: ChartRecord) {
-    let (chart, isStored) = (release.spec, record.deleteHooks(of: release.spec) == .stored)
+    let chart = release.spec
+    let isStored = record.deleteHooks(of: release.spec) == .stored
     if release.deleteHooks.isEmpty {
       guard isStored, release.isDue else { return }
       var removal = Self.dropping(chart)
@@ -142,7 +143,8 @@ package struct ChartRemoval: Sendable {
       reason: "A chart that has left the spec cannot be rendered, so the cluster stores its hooks."
     )
     // There is nothing to review until a plan runs the hooks.
-    (change.identity, change.parts) = (change.name, [])
+    change.identity = change.name
+    change.parts = []
     return change
   }
 }
@@ -151,7 +153,8 @@ extension ChartRemoval.Hooks {
   fileprivate var lines: [ObjectChange] {
     hooks.map { hook -> ObjectChange in
       var change = ObjectChange.running(hook)
-      (change.turn, change.chart) = (turn, chart.release)
+      change.turn = turn
+      change.chart = chart.release
       let detail = "this \(hook.event) hook may delete the data of \(chart.title)"
       if hook.runs { change.losses = [Loss(.deleteHook, change.name, detail: detail)] }
       return change

@@ -121,7 +121,9 @@ extension ObjectRemoval {
   /// Only takes the object out of the ApplySet.
   mutating func keep() {
     let loss = live?.groupKind.holdsOthersData == true ? " with all it contains" : ""
-    (change.action, change.losses, withdrawal) = (.update, [], nil)
+    change.action = .update
+    change.losses = []
+    withdrawal = nil
     change.summary =
       "kept, but no longer managed; `kubectl delete \(change.name)` deletes it\(loss)"
     patch = ["metadata": ["labels": .object([ApplySet.memberLabel: .null])]]
@@ -144,7 +146,8 @@ extension ObjectRemoval {
     self.init(forgetting: chart.title, by: ChartRecord.patch(handing: chart, to: tool))
     change.summary = "record that \(chart.title) passes to \(tool.title)"
     change.reason = "The objects that this run cannot hand over must stay too."
-    (change.identity, change.parts) = ("handover of \(chart.title)", [])
+    change.identity = "handover of \(chart.title)"
+    change.parts = []
   }
 }
 

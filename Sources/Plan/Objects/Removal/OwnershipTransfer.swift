@@ -69,7 +69,8 @@ extension ObjectRemoval {
   fileprivate mutating func handOver(to tool: ChartSpec.Manager, withFields: Bool) {
     guard let live else { return }
     keep()
-    (successor, change.note) = (tool, nil)
+    successor = tool
+    change.note = nil
     change.summary = "kept, and left to \(tool.title)"
     change.reason = "The spec hands it over to \(tool.title), or \(tool.title) has taken it over."
     if withFields { patch = tool.patch(receiving: live) }

@@ -11,7 +11,8 @@ package struct ServerWarnings: Sendable {
   private static let labelPrefix: String = "pod-security.kubernetes.io/"
 
   package init(_ texts: [String], about object: APIObject) {
-    (self.object, self.texts) = (object, texts)
+    self.object = object
+    self.texts = texts
   }
 
   /// The message for users; nil if they cannot act on it.

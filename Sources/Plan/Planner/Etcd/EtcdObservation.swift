@@ -50,7 +50,10 @@ package struct EtcdMember: Sendable, Equatable {
   package var isLearner: Bool
 
   package init(id: String, name: String, peerURLs: [String], isLearner: Bool = false) {
-    (self.id, self.name, self.peerURLs, self.isLearner) = (id, name, peerURLs, isLearner)
+    self.id = id
+    self.name = name
+    self.peerURLs = peerURLs
+    self.isLearner = isLearner
   }
 
   func isOn(_ host: HostSpec) -> Bool { peerURLs.contains(Etcd.peerURL(of: host)) }

@@ -66,9 +66,12 @@ package struct EtcdPlan: Sendable {
 
   /// - Throws: `Failure` (`state`) if there is no safe way.
   package init(_ cluster: ClusterSpec, _ found: EtcdObservation) throws {
-    (self.cluster, record, leader) = (cluster, found.record, found.leader)
+    self.cluster = cluster
+    record = found.record
+    leader = found.leader
     absent = found.outage.hosts(with: .etcd)
-    (rescue, isCorrupt) = (EtcdRecoverySources(found), found.isCorrupt)
+    rescue = EtcdRecoverySources(found)
+    isCorrupt = found.isCorrupt
     try requireOneCluster(found)
     let holders = cluster.hosts.filter { [all = found.holders] in all.contains($0.name) }
     try requireQuorum(among: holders.map(\.name), found)

@@ -7,7 +7,10 @@ package struct EtcdQuota: Sendable {
   private let size: Int
   private let quota: Int
 
-  package init(size: Int, quota: Int) { (self.size, self.quota) = (size, quota) }
+  package init(size: Int, quota: Int) {
+    self.size = size
+    self.quota = quota
+  }
 
   package static let remedy: Remedy = """
     set a larger quota-backend-bytes in etcd.flags and run `kubewright up`, before any upgrade; or \

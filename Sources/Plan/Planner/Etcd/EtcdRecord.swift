@@ -81,7 +81,8 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     case .adopt(let directories):
       next = Self(.adopted, adoptedData: directories)
     case .identify(let found):
-      (next.identity, next.isAbandoned) = (found, nil)
+      next.identity = found
+      next.isAbandoned = nil
       next.phase = [.none: .bootstrapping, .adopted: .running][phase] ?? phase
     case .serve:
       next.phase = .running

@@ -8,7 +8,8 @@ struct EtcdRecoverySources: Sendable {
   private let snapshot: String?
 
   init(_ found: EtcdObservation) {
-    (holders, snapshot) = (found.holders.sorted(), found.snapshotAdvice)
+    holders = found.holders.sorted()
+    snapshot = found.snapshotAdvice
   }
 
   /// Whether no host has a copy that `reset` would delete.

@@ -32,7 +32,9 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
   package var asking: [String]
 
   package init(_ action: Action, _ hosts: [String] = [], asking: [String] = []) {
-    (self.action, self.hosts, self.asking) = (action, hosts, asking)
+    self.action = action
+    self.hosts = hosts
+    self.asking = asking
   }
 
   /// Returns the steps that defragment `members` one at a time, and that heal a full database.

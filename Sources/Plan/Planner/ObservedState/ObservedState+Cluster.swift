@@ -11,7 +11,8 @@ extension ObservedState {
     package var undescribed: String?
 
     package init(membership: EKSMembership, undescribed: String? = nil) {
-      (self.membership, self.undescribed) = (membership, undescribed)
+      self.membership = membership
+      self.undescribed = undescribed
     }
   }
 
@@ -31,7 +32,8 @@ extension ObservedState {
       hasExpiredCA: Bool = false,
       isEndpointBroken: Bool = false
     ) {
-      (self.running, self.hasExpiredCA) = (running, hasExpiredCA)
+      self.running = running
+      self.hasExpiredCA = hasExpiredCA
       self.isEndpointBroken = isEndpointBroken
     }
   }
@@ -43,7 +45,8 @@ extension ObservedState {
     package var otherNodes: [OtherNode]
 
     package init(pods: [String: PerFamily<CIDR>], otherNodes: [OtherNode]) {
-      (self.pods, self.otherNodes) = (pods, otherNodes)
+      self.pods = pods
+      self.otherNodes = otherNodes
     }
   }
 
@@ -65,8 +68,11 @@ extension ObservedState {
       isPartial: Bool = false,
       scope: PlanScope = .everything
     ) {
-      (self.changes, self.skipped, self.bringsNetwork) = (changes, skipped, bringsNetwork)
-      (self.isPartial, self.scope) = (isPartial, scope)
+      self.changes = changes
+      self.skipped = skipped
+      self.bringsNetwork = bringsNetwork
+      self.isPartial = isPartial
+      self.scope = scope
     }
   }
 
@@ -82,7 +88,9 @@ extension ObservedState {
 
     package init(departures: [HostRemoval] = [], lostNodes: [String] = [], isPartial: Bool = false)
     {
-      (self.departures, self.lostNodes, self.isPartial) = (departures, lostNodes, isPartial)
+      self.departures = departures
+      self.lostNodes = lostNodes
+      self.isPartial = isPartial
     }
   }
 
@@ -102,7 +110,9 @@ extension ObservedState {
       strandedVolumes: [Loss]? = nil,
       pods: [String: Int]? = nil
     ) {
-      (self.nodes, self.blocker, self.strandedVolumes) = (nodes, blocker, strandedVolumes)
+      self.nodes = nodes
+      self.blocker = blocker
+      self.strandedVolumes = strandedVolumes
       self.pods = pods
     }
   }

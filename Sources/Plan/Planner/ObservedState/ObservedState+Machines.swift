@@ -32,9 +32,13 @@ extension ObservedState {
       previousAddresses: [String: IPAddress] = [:],
       instanceProblems: [String: String] = [:]
     ) {
-      (self.facts, self.manifests, self.skipped) = (facts, manifests, skipped)
-      (self.recordedFacts, self.originals) = (recordedFacts, originals)
-      (self.previousAddresses, self.instanceProblems) = (previousAddresses, instanceProblems)
+      self.facts = facts
+      self.manifests = manifests
+      self.skipped = skipped
+      self.recordedFacts = recordedFacts
+      self.originals = originals
+      self.previousAddresses = previousAddresses
+      self.instanceProblems = instanceProblems
     }
   }
 

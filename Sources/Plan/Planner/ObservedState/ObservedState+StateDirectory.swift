@@ -40,10 +40,17 @@ extension ObservedState {
       restore: RestoreRecord? = nil,
       recovery: RecoveryPhase? = nil
     ) {
-      (self.directory, self.lacksKeys, self.sharedVersion) = (directory, lacksKeys, sharedVersion)
-      (self.etcd, self.owner, self.machines) = (etcd, owner, machines)
-      (self.changedWorkers, self.baselines) = (changedWorkers, baselines)
-      (self.uncheckedServices, self.reboot, self.restore) = (uncheckedServices, reboot, restore)
+      self.directory = directory
+      self.lacksKeys = lacksKeys
+      self.sharedVersion = sharedVersion
+      self.etcd = etcd
+      self.owner = owner
+      self.machines = machines
+      self.changedWorkers = changedWorkers
+      self.baselines = baselines
+      self.uncheckedServices = uncheckedServices
+      self.reboot = reboot
+      self.restore = restore
       self.recovery = recovery
     }
   }
@@ -81,8 +88,11 @@ extension ObservedState {
       changes: [String] = [],
       renewsAdmin: Bool = false
     ) {
-      (self.authority, self.secrets, self.tokens) = (authority, secrets, tokens)
-      (self.isSecretsKeyNew, self.changes) = (isSecretsKeyNew, changes)
+      self.authority = authority
+      self.secrets = secrets
+      self.tokens = tokens
+      self.isSecretsKeyNew = isSecretsKeyNew
+      self.changes = changes
       self.renewsAdmin = renewsAdmin
     }
   }

@@ -26,8 +26,11 @@ extension ObservedState {
       later: [LaterUpgrade] = [],
       nextBinaries: [String: [Binary]] = [:]
     ) {
-      (self.route, self.etcd, self.later) = (route, etcd, later)
-      (self.cluster, self.nextBinaries) = (cluster, nextBinaries)
+      self.route = route
+      self.etcd = etcd
+      self.later = later
+      self.cluster = cluster
+      self.nextBinaries = nextBinaries
     }
   }
 
@@ -47,7 +50,8 @@ extension ObservedState {
 
   /// Returns the observed state with one more later upgrade, whose own observed state is `next`.
   package func followed(by next: ObservedState, objects: [ObjectChange]) -> Self {
-    var (longer, upgrade) = (upgradePath, LaterUpgrade(next))
+    var longer = upgradePath
+    var upgrade = LaterUpgrade(next)
     upgrade.objects = objects
     if later.isEmpty { longer.nextBinaries = next.newBinaries }
     longer.later.append(upgrade)
@@ -84,7 +88,8 @@ extension Planner {
   package static func planningEtcd(_ observedState: ObservedState, members: EtcdObservation) throws
     -> ObservedState
   {
-    var (found, upgradePath) = (members, observedState.upgradePath)
+    var found = members
+    var upgradePath = observedState.upgradePath
     found.outage = observedState.outage
     upgradePath.etcd = try EtcdPlan(upgradePath.route.first ?? observedState.cluster, found)
     return observedState.with(found).with(upgradePath)

@@ -99,7 +99,8 @@ extension HostState {
       manifest: manifest
     ).map { rebuild?.marking($0) ?? $0 }
     self.init(host: host, desired: wanted, observed: observed, changes: changes)
-    (removals, self.rebuild) = (files.removals, rebuild)
+    removals = files.removals
+    self.rebuild = rebuild
     if observed[Planner.kubeletUnit]?.exists == true {
       self.changes = changes.map { PreviousLeases.keeping(in: $0) }
     }

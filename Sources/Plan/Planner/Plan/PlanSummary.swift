@@ -16,7 +16,8 @@ struct PlanSummary {
     let several: String
 
     init(_ one: String, _ several: String, _ rest: String = "") {
-      (self.one, self.several) = (one + rest, several + rest)
+      self.one = one + rest
+      self.several = several + rest
     }
 
     func line(_ hosts: [String]) -> [String] {
@@ -30,7 +31,8 @@ struct PlanSummary {
   private let hosts: [HostPlan]
 
   init(_ plan: ClusterPlan, _ observedState: ObservedState) {
-    (self.plan, self.observedState) = (plan, observedState)
+    self.plan = plan
+    self.observedState = observedState
     let parts = Dictionary(grouping: plan.stages.flatMap(\.hosts), by: \.host)
     hosts = observedState.cluster.hosts.compactMap { host in
       parts[host.name].map { HostPlan(host: host.name, changes: $0.flatMap(\.changes)) }

@@ -35,9 +35,8 @@ package struct ReportedNodes: Sendable {
     for node in nodes.filter({ hosts.contains($0.name) })
       + nodes.filter({ !hosts.contains($0.name) })
     {
-      let (isHost, title): (Bool, String) = (
-        hosts.contains(node.name), "the node \(TerminalText.escape(node.name))"
-      )
+      let isHost: Bool = hosts.contains(node.name)
+      let title: String = "the node \(TerminalText.escape(node.name))"
       guard isHost || !removed.contains(node.name) else {
         warnings.append(
           "\(title) belongs to a removed host, and gets no route and no open port; if somebody else "

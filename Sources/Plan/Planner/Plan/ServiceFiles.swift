@@ -31,7 +31,8 @@ struct ServiceFiles {
     _ observed: [ResourceID: Observation],
     _ manifest: [ManifestEntry]
   ) {
-    (self.desired, self.observed) = (desired, observed)
+    self.desired = desired
+    self.observed = observed
     stageSandboxes()
     stageChanges()
     let wanted = Set(desired.map(\.resource.id))

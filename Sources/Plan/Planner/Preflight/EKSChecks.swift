@@ -26,7 +26,8 @@ package enum EKSChecks {
   /// Returns the errors of hosts that cannot join this cluster.
   static func clusterFaults(_ observedState: ObservedState) -> [Failure] {
     guard let membership = observedState.eks else { return [] }
-    let (cluster, facts) = (observedState.cluster, observedState.facts)
+    let cluster = observedState.cluster
+    let facts = observedState.facts
     return TagChecks.tags(
       cluster: cluster,
       facts: facts,
@@ -41,7 +42,8 @@ package enum EKSChecks {
   /// Returns the problems with roles, tags and releases that do not prevent nodes from joining.
   package static func warnings(_ observedState: ObservedState) -> [Failure] {
     guard let membership = observedState.eks else { return [] }
-    let (cluster, facts) = (observedState.cluster, observedState.facts)
+    let cluster = observedState.cluster
+    let facts = observedState.facts
     return eksWarnings(cluster: cluster, facts: facts)
       + TagChecks.tags(
         cluster: cluster,

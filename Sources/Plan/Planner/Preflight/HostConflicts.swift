@@ -67,7 +67,9 @@ struct HostConflicts {
         + Leftovers(cluster: cluster, host: host).conflicts + Self.closedPorts(of: host)
         + system + Self.sharedUUID(of: host, with: uuids[host.setup.productUUID] ?? [])
       for conflict in conflicts {
-        let (name, what, why) = (host.spec.name, conflict.what, conflict.why)
+        let name = host.spec.name
+        let what = conflict.what
+        let why = conflict.why
         let failure: Failure = Failure(
           .preflight,
           host: name,

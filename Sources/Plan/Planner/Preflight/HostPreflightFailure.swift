@@ -30,21 +30,22 @@ package struct HostPreflightFailure: Sendable {
     recorded: [String: HostFacts],
     agreed: ClusterSpec? = nil
   ) throws -> [Self] {
-    var (present, past) = (observedState.facts, observedState.facts)
+    var present = observedState.facts
+    var past = observedState.facts
     for (name, var facts) in observedState.facts {
       // The diagnosis compares the clocks of all hosts with each other.
       facts.clockSkewSeconds = 0
       // The probe alone does not ask AWS.
-      (facts.instance, facts.managedInstance) = (
-        recorded[name]?.instance, recorded[name]?.managedInstance
-      )
+      facts.instance = recorded[name]?.instance
+      facts.managedInstance = recorded[name]?.managedInstance
       var previous: HostFacts = recorded[name] ?? facts
       // A run needs more free space than a cluster does.
       previous.flash = facts.flash
       let isKnown: Bool = recorded[name] != nil || !observedState.cluster.isEKS
       (present[name], past[name]) = isKnown ? (facts, previous) : (nil, nil)
     }
-    let (now, before) = (observedState.with(facts: present), observedState.with(facts: past))
+    let now = observedState.with(facts: present)
+    let before = observedState.with(facts: past)
     let earlier: Set<[String?]> = Set(try refusals(of: before).map { [$0.host, $0.what] })
     let hosts: [String: HostSpec] = Dictionary(observedState.cluster.hosts.map { ($0.name, $0) }) {
       $1

@@ -187,7 +187,8 @@ package enum ImmutableSettingChecks {
     let ids: [ResourceID] = host.desired.map(\.resource.id)
     let found = ImmutableHostSettings(ids, observed: host.observed)
     guard found.engine != nil else { return previous }
-    (previous.engine, previous.domain) = (node.engine, found.domain)
+    previous.engine = node.engine
+    previous.domain = found.domain
     // Switches need `bridge` or `vxlan`, because a reload erases a network made by hand.
     let hasSwitches: Bool = observedState.cluster.hosts.contains { spec in
       observedState.facts[spec.name].map { spec.profile(by: $0) } == .eos

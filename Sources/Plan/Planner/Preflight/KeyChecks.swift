@@ -10,7 +10,8 @@ package import Values
 package enum KeyChecks {
   /// New keys would lock out the hosts of an existing cluster.
   static func missingKeys(_ observedState: ObservedState) -> [Failure] {
-    let (name, facts) = (observedState.cluster.name, observedState.facts)
+    let name = observedState.cluster.name
+    let facts = observedState.facts
     guard observedState.lacksKeys,
       let host = observedState.cluster.hosts.first(where: {
         facts[$0.name]?.manifestCluster == name

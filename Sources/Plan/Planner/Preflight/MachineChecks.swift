@@ -11,7 +11,8 @@ package import Values
 package enum MachineChecks {
   /// Returns the warnings about hosts that users should read before they confirm a plan.
   static func warnings(_ observedState: ObservedState) -> [String] {
-    let (cluster, facts) = (observedState.cluster, observedState.facts)
+    let cluster = observedState.cluster
+    let facts = observedState.facts
     let ofHosts: [String] =
       [
         PodNetworkBlocker.warning, ContainerdChecks.missingWarning,

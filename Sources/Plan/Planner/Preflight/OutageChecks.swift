@@ -14,7 +14,8 @@ struct OutageChecks {
 
   /// Returns nil if all servers answer.
   init?(_ observedState: ObservedState) {
-    (self.observedState, outage) = (observedState, observedState.outage)
+    self.observedState = observedState
+    outage = observedState.outage
     if outage.isEmpty { return nil }
   }
 

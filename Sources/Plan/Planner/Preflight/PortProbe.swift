@@ -97,7 +97,8 @@ package struct PortProbe: Sendable {
         .unknown, false, "cannot be tested", "install bash or curl on the source hosts"
       ),
     ]
-    var (failures, warnings): ([Failure], [String]) = ([], [])
+    var failures: [Failure] = []
+    var warnings: [String] = []
     for kind in kinds {
       let probes: [Self] = outcomes.filter { $0.result == kind.result }.map(\.probe)
       guard !probes.isEmpty else { continue }

@@ -90,7 +90,8 @@ package struct ServerChanges {
   }
 
   private var fixedBitmap: Failure? {
-    let (kubernetes, gate) = (observedState.cluster.kubernetes, "DisableAllocatorDualWrite")
+    let kubernetes = observedState.cluster.kubernetes
+    let gate = "DisableAllocatorDualWrite"
     let first: [CIDR] = observedState.running?.serviceNetworks ?? []
     guard Catalog.standard.has(.allocatorDualWrite, at: kubernetes.version.minor),
       kubernetes.featureGates[gate] != true,
@@ -145,7 +146,8 @@ package struct ServerChanges {
   }
 
   private var otherIssuer: Failure? {
-    let (cluster, catalog) = (observedState.cluster, Catalog.standard)
+    let cluster = observedState.cluster
+    let catalog = Catalog.standard
     let minor: Minor = (observedState.release ?? cluster.kubernetes.version).minor
     let issuers: [String] = previous.compactMap { $0["service-account-issuer"].first }
     guard catalog.has(.boundTokens, at: minor),

@@ -107,7 +107,8 @@ package enum TrustedAuthority {
 
   /// Returns the certificates in a file, without the text that people write before them.
   static func certificates(_ text: [UInt8]) -> Set<String> {
-    let (begin, end) = ("-----BEGIN CERTIFICATE-----", "-----END CERTIFICATE-----")
+    let begin = "-----BEGIN CERTIFICATE-----"
+    let end = "-----END CERTIFICATE-----"
     let parts = String(decoding: text, as: UTF8.self).split(separator: end)
     return Set(
       parts.compactMap { part in

@@ -19,7 +19,9 @@ struct RebootOrder {
 
   init(_ choice: RebootChoice) {
     self.choice = choice
-    (hosts, members, nodes) = (choice.hosts, choice.members, choice.nodes)
+    hosts = choice.hosts
+    members = choice.members
+    nodes = choice.nodes
     servers = choice.servers.filter { choice.observedState.skipped[$0] == nil }
     proxies = choice.hosts(running: "kube-proxy", as: .worker)
   }
@@ -69,7 +71,8 @@ struct RebootOrder {
   /// after the workers. Writes pause briefly whenever etcd's leader stops. This machine is last.
   private var batches: [[String]] {
     let single = members + servers + choice.local
-    let (begun, regressed) = (hosts.filter(hasBegun), regressed)
+    let begun = hosts.filter(hasBegun)
+    let regressed = regressed
     let rest = hosts.filter { !begun.contains($0) && !regressed.contains($0) }
     let workers = rest.filter { !single.contains($0) }
     let size = observedState.cluster.upgrade.maxUnavailable ?? max(1, nodes.count / 10)

@@ -8,7 +8,9 @@ package struct RebootRequest: Sendable, Equatable, Codable {
   package let updates: Bool
 
   package init(hosts: [String] = [], isIfNeeded: Bool = false, updates: Bool = false) {
-    (self.hosts, self.isIfNeeded, self.updates) = (Set(hosts).sorted(), isIfNeeded, updates)
+    self.hosts = Set(hosts).sorted()
+    self.isIfNeeded = isIfNeeded
+    self.updates = updates
   }
 
   package var command: String {
@@ -28,7 +30,8 @@ package struct RebootRecord: Sendable, Equatable, Codable {
   /// Returns the record that follows `previous`; nil if no host is left.
   package init?(_ request: RebootRequest, pending: [String], after previous: Self?) {
     guard !pending.isEmpty else { return nil }
-    (self.request, self.pending) = (request, pending)
+    self.request = request
+    self.pending = pending
     boots = (previous?.continued(by: request)?.boots ?? [:]).filter { pending.contains($0.key) }
   }
 

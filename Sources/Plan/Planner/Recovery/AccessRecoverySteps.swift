@@ -16,7 +16,8 @@ package struct AccessRecoverySteps {
   /// `observedState` has the resources of the scope `servers`.
   /// - Throws: `Failure` (`preflight`) if a member that works would not learn the new CA.
   package init(_ observedState: ObservedState, _ etcd: EtcdObservation) throws {
-    (self.observedState, self.etcd) = (observedState, etcd)
+    self.observedState = observedState
+    self.etcd = etcd
     let hosts: [HostState] = observedState.hosts.map { host in
       // The spec may have a role that the host has yet to get.
       let missing: [Stage] = host.desired.filter {

@@ -61,7 +61,9 @@ package struct DataReport: Sendable, Equatable {
     }
     let key = String(decoding: bytes("key"), as: UTF8.self)
     let object = ProtobufMessage(value: bytes("value"))
-    let (metadata, spec, status) = (object[1], object[2], object[3])
+    let metadata = object[1]
+    let spec = object[2]
+    let status = object[3]
     revision = [revision, pair["mod_revision"]?.integer].compactMap(\.self).max()
     switch key {
     case "/registry/services/specs/default/kubernetes": apiService = IPAddress(spec[3].text)

@@ -39,7 +39,8 @@ extension Planner {
   /// `up` refuses an outdated state directory, but an old backup may be all that is left.
   private static func newerKeys(_ observedState: ObservedState) -> [Loss] {
     guard let keys = observedState.keys else { return [] }
-    let (cluster, facts) = (observedState.cluster, observedState.facts)
+    let cluster = observedState.cluster
+    let facts = observedState.facts
     let found: [(name: String, fault: Failure?)] = [
       ("encryption key", KeyChecks.lostSecretsKey(cluster, facts: facts, keys: keys.secrets)),
       ("token signing key", KeyChecks.lostTokenKey(cluster, facts: facts, keys: keys.tokens)),

@@ -16,9 +16,9 @@ package struct RestoreOrder {
   private let stages: [PlannedStage]
 
   package init(_ observedState: ObservedState, _ record: RestoreRecord) {
-    (self.observedState, self.record, scripts) = (
-      observedState, record, record.scripts(observedState)
-    )
+    self.observedState = observedState
+    self.record = record
+    scripts = record.scripts(observedState)
     let hosts: [HostState] = observedState.hosts.map {
       $0.withServersStopped(observedState.manifests[$0.host] ?? []).withoutRemovals
     }
@@ -111,8 +111,10 @@ package struct RestoreOrder {
   }
 
   private var served: RestoreStep {
-    var (next, etcd) = (record, record.etcd.after(.serve))
-    (next.phase, etcd.release) = (.serving, observedState.cluster.kubernetes.version)
+    var next = record
+    var etcd = record.etcd.after(.serve)
+    next.phase = .serving
+    etcd.release = observedState.cluster.kubernetes.version
     return .record(next, etcd)
   }
 

@@ -62,7 +62,9 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     }
     let replaced: [String] = Set(clusters.all + [stopped?.id].compactMap(\.self))
       .subtracting([id(token)]).sorted()
-    (self.source, seed, self.token) = (source, host.name, token)
+    self.source = source
+    seed = host.name
+    self.token = token
     stamp = stopped?.stamp ?? now.basic
     former = stopped?.former ?? observedState.etcdRecord
     hadAPI = stopped?.hadAPI ?? false

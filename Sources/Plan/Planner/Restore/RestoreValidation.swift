@@ -28,8 +28,12 @@ package struct RestoreValidation: Sendable {
     installed: KubernetesVersion?,
     present: Set<String>?
   ) {
-    (self.source, self.data, self.keys, self.present) = (source, data, keys, present)
-    (self.installed, self.cameWithKeys) = (installed, cameWithKeys)
+    self.source = source
+    self.data = data
+    self.keys = keys
+    self.present = present
+    self.installed = installed
+    self.cameWithKeys = cameWithKeys
     release = [recorded, data.release, source.isMember ? installed : nil].compactMap(\.self).max()
   }
 

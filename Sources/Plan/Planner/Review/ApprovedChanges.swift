@@ -56,7 +56,8 @@ package struct ApprovedChanges: Sendable, Equatable {
   /// Only the first plan of a run `isExact`: the others were predicted before their starting point
   /// existed.
   private func difference(of effect: Effect, isExact: Bool) -> String? {
-    let (name, now) = (effect.name, effect.item)
+    let name = effect.name
+    let now = effect.item
     guard let agreed = items[name] else { return "new: \(name)  \(now.text)" }
     let changed = "changed: \(name)  \(agreed.text)  =>  \(now.text)"
     if Self.secondHalves[agreed.action] == now.action { return nil }

@@ -40,7 +40,10 @@ package struct Effect: Sendable, Equatable {
   var host: String?
 
   fileprivate init(_ kind: Kind, _ action: String, _ name: String, on host: String? = nil) {
-    (self.kind, self.name, item, self.host) = (kind, name, Item(action: action), host)
+    self.kind = kind
+    self.name = name
+    item = Item(action: action)
+    self.host = host
   }
 
   static func run(_ command: String) -> Self { Self(.consequence, "run", "command `\(command)`") }
@@ -108,7 +111,8 @@ private struct ReleaseEffects {
     let kind: Effect.Kind =
       object.action == .remove ? .disruption : stage == .addons ? .workload : .upkeep
     var effect = Effect(kind, object.action.rawValue, name)
-    (effect.item.summary, effect.item.diff) = (object.summary, object.diff.map { Digest(of: $0) })
+    effect.item.summary = object.summary
+    effect.item.diff = object.diff.map { Digest(of: $0) }
     return [effect]
   }
 

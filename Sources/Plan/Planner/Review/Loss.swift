@@ -34,7 +34,9 @@ package struct Loss: Sendable, Hashable, Encodable {
   package let detail: String
 
   package init(_ kind: Kind, _ name: String, detail: String) {
-    (self.kind, self.name, self.detail) = (kind, name, detail)
+    self.kind = kind
+    self.name = name
+    self.detail = detail
   }
 }
 

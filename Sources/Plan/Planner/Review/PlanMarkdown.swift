@@ -16,8 +16,12 @@ package enum PlanMarkdown {
     if !notes.isEmpty { parts.append(fenced(notes.joined(separator: "\n"), as: "text")) }
     guard !plan.isEmpty else { return parts.joined(separator: "\n\n") + "\n" }
     var changes = plan
-    (changes.skipped, changes.skippedObjects, changes.warnings, changes.losses) = ([], [], [], [])
-    (changes.meaning, changes.leftovers) = ([], [])
+    changes.skipped = []
+    changes.skippedObjects = []
+    changes.warnings = []
+    changes.losses = []
+    changes.meaning = []
+    changes.leftovers = []
     let ending = ending(plan.losses)
     let longest = longest - (parts + ending).joined().utf8.count
     var text = PlanText.render(changes, detail, reasons: reasons)

@@ -22,7 +22,9 @@ package struct SavedPlan: Sendable, Equatable, Codable {
     package let digest: Digest
 
     package init(method: Method, salt: String, digest: Digest) {
-      (self.method, self.salt, self.digest) = (method, salt, digest)
+      self.method = method
+      self.salt = salt
+      self.digest = digest
     }
   }
 
@@ -44,10 +46,14 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   /// `again` is a second plan made at the same time, which shows the contents that each run
   /// regenerates.
   package init(_ plan: ClusterPlan, again: ClusterPlan, spec: Digest, files: KeyedDigest? = nil) {
-    var (first, second) = (ApprovedChanges.nothing, ApprovedChanges.nothing)
+    var first = ApprovedChanges.nothing
+    var second = ApprovedChanges.nothing
     first.add(plan)
     second.add(again)
-    (cluster, self.spec, self.files, items) = (plan.cluster, spec, files, first.items)
+    cluster = plan.cluster
+    self.spec = spec
+    self.files = files
+    items = first.items
     rebuiltHosts = plan.rebuiltHosts.isEmpty ? nil : plan.rebuiltHosts
     unseenHosts = plan.unseenHosts.isEmpty ? nil : plan.unseenHosts.sorted()
     for (name, item) in items where second.items[name] != item {

@@ -22,9 +22,9 @@ struct DrainChoice {
 
   /// The nodes that are `leaving` take no pods.
   init(_ observedState: ObservedState, leaving: Set<String> = []) {
-    (self.observedState, self.leaving, expected) = (
-      observedState, leaving, observedState.nodes ?? []
-    )
+    self.observedState = observedState
+    self.leaving = leaving
+    expected = observedState.nodes ?? []
     // An unreachable API is not a reason to skip a drain.
     if observedState.nodes == nil { expectAsInSpec(observedState.workers) }
   }

@@ -128,7 +128,8 @@ package struct Drains {
     func hosts(_ disruption: Disruption) -> String {
       observedState.disrupted.hosts { $0.disruptions.contains(disruption) }.joined(separator: ", ")
     }
-    let (regrouped, staying) = (hosts(.cgroupDriver), steps.staying)
+    let regrouped = hosts(.cgroupDriver)
+    let staying = steps.staying
     return [
       hosts(.runtimeMinor).isEmpty
         ? nil : "pods that stay on their node restart when CRI-O changes its minor version",

@@ -66,7 +66,8 @@ extension Planner {
     countMovingPods(of: &plan, observedState)
     if intent != .reset, !plan.isEmpty {
       let meaning = PlanSummary(plan, observedState)
-      (plan.meaning, plan.newWorkers) = (meaning.lines, meaning.newWorkers)
+      plan.meaning = meaning.lines
+      plan.newWorkers = meaning.newWorkers
     }
     try PreflightCheck.check(.plan, of: observedState, plan, for: intent)
     try plan.requireProgress(since: earlier.last)
@@ -83,7 +84,8 @@ extension Planner {
 
   /// Returns the plan without its steps.
   static func differences(_ observedState: ObservedState, for intent: Intent = .up) -> ClusterPlan {
-    let (cluster, etcd) = (observedState.cluster, observedState.etcd)
+    let cluster = observedState.cluster
+    let etcd = observedState.etcd
     let postponed = etcd?.postponed ?? []
     let server: String? =
       observedState.servers?.lacksBuiltInRoles == true
@@ -137,7 +139,8 @@ extension Planner {
     plan.later = observedState.later
     for (index, upgrade) in observedState.later.enumerated() {
       let steps = drains.forecast(upgrade.hosts, at: upgrade.kubernetes)
-      (plan.later[index].drained, plan.later[index].staying) = (steps.drained, steps.staying)
+      plan.later[index].drained = steps.drained
+      plan.later[index].staying = steps.staying
     }
     plan.losses = plan.derivedLosses(observedState)
     return plan

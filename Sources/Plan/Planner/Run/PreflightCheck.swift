@@ -148,7 +148,8 @@ package struct PreflightCheck: Sendable {
     _ intents: Set<Intent>,
     _ find: @escaping @Sendable (ObservedState) throws -> [Failure]
   ) {
-    (self.phase, self.intents) = (phase, intents)
+    self.phase = phase
+    self.intents = intents
     self.find = { observedState, _ in try find(observedState) }
   }
 
@@ -167,7 +168,8 @@ package struct PreflightCheck: Sendable {
     _ intents: Set<Intent>,
     ofPlan require: @escaping @Sendable (ObservedState, ClusterPlan) throws -> Void
   ) {
-    (phase, self.intents) = (.plan, intents)
+    phase = .plan
+    self.intents = intents
     find = { observedState, plan in
       if let plan { try require(observedState, plan) }
       return []

@@ -27,7 +27,10 @@ package struct HostRemoval: Sendable {
 
   package init(_ host: HostSpec, facts: HostFacts, recorded: HostFacts?, manifest: [ManifestEntry])
   {
-    (self.host, self.facts, self.recorded, self.manifest) = (host, facts, recorded, manifest)
+    self.host = host
+    self.facts = facts
+    self.recorded = recorded
+    self.manifest = manifest
   }
 
   /// Whether the node and the records with the host's name are those of another machine.
@@ -289,7 +292,9 @@ package struct Removal {
 
   /// Returns the node to delete, and in EKS the last part of its provider ID.
   private func node(of departure: HostRemoval) -> (name: String, machine: String?)? {
-    let (name, now, known) = (departure.host.name, departure.facts, departure.recorded)
+    let name = departure.host.name
+    let now = departure.facts
+    let known = departure.recorded
     guard let eks = observedState.cluster.controlPlane.eks else {
       let continues = keepsData && !staying(.controlPlane).isEmpty && !departure.isReplaced
       return continues && departure.isWorker ? (name, nil) : nil

@@ -26,7 +26,9 @@ struct RunOrder {
     isRestored: Bool,
     after last: ClusterPlan? = nil
   ) {
-    (self.observedState, self.stages, self.isRestored) = (observedState, stages, isRestored)
+    self.observedState = observedState
+    self.stages = stages
+    self.isRestored = isRestored
     parts = RunTargets(observedState: observedState, stages: stages)
     transfers = Transfers(observedState: observedState, stages: stages)
     drains = Drains(observedState)

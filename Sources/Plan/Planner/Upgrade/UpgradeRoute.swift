@@ -57,7 +57,8 @@ extension RunningCluster {
     // Some etcd minors need a late patch of the previous minor, which the previous step can
     // install.
     for index in steps.indices.dropLast().reversed() {
-      let (from, to) = (Etcd.version(for: steps[index]), Etcd.version(for: steps[index + 1]))
+      let from = Etcd.version(for: steps[index])
+      let to = Etcd.version(for: steps[index + 1])
       if let stop = Catalog.standard.etcdStop(from: from, to: to) {
         steps[index].etcd.version = stop
       }

@@ -33,7 +33,8 @@ struct SharedBinary: Sendable {
 
   /// Returns the statements that install one of the names.
   func installation(of binary: Binary) -> String {
-    let (place, path) = (ManagedPath(binary.path), Shell.quote(binary.path))
+    let place = ManagedPath(binary.path)
+    let path = Shell.quote(binary.path)
     let cached = HostScript.cachePath(digest)
     let fetching = Shell.command([cached, digest.hex, binary.url ?? "-", binary.path])
     // Only these steps need the functions, so the steps define them. mv rejects two links to one

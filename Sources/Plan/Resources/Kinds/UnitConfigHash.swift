@@ -9,7 +9,8 @@ import Values
 /// other file has changed. The text is `STAMP[+FILE:FINGERPRINT]...[+pending]`, with a digest of
 /// the file's id.
 package struct UnitConfigHash: Sendable, Equatable {
-  private static let (unknown, pending) = ("unknown", "pending")
+  private static let unknown = "unknown"
+  private static let pending = "pending"
 
   /// The configuration hash of the last start by `up`; nil if an interrupted run has removed it.
   let start: String?

@@ -56,7 +56,8 @@ extension HostScript {
       else { return resource }
       return .file(old)
     }
-    let (before, after) = (fingerprints(of: old), fingerprints(of: new))
+    let before = fingerprints(of: old)
+    let after = fingerprints(of: new)
     let isKept = keepsImages(new)
     let removals = old.reversed().filter { after[$0.id] == nil && !isKept($0.id) }.map {
       $0.body.change(.remove, "no longer needed")

@@ -138,9 +138,10 @@ package struct Applier: Sendable {
     _ states: inout [HostState],
     _ downloads: inout ThrowingTaskGroup<BinaryDelivery.Downloads, any Error>
   ) async throws {
-    let (hosts, stage, clients, events) = (
-      step.hosts, step.stage ?? .prepare, healthCheck.clients, healthCheck.events
-    )
+    let hosts = step.hosts
+    let stage = step.stage ?? .prepare
+    let clients = healthCheck.clients
+    let events = healthCheck.events
     let resolved: ObservedState = observedState.with(hosts: states)
     let changer = HostChanger(
       observedState: resolved,
@@ -339,7 +340,8 @@ package struct Applier: Sendable {
   )
     async throws
   {
-    let (servers, nodes) = (ServerHealth(health: health), NodeHealth(health: health))
+    let servers = ServerHealth(health: health)
+    let nodes = NodeHealth(health: health)
     let workloads = WorkloadHealth(observedState: observedState, healthCheck: healthCheck)
     let names = hosts.map(healthCheck.nodeName)
     switch condition {

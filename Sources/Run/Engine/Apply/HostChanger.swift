@@ -151,7 +151,8 @@ struct HostChanger: Sendable {
       )
     }
     // A change without a report of success has failed, even if the script has not.
-    let (done, failure) = await (reports.done, reports.failure)
+    let done = await reports.done
+    let failure = await reports.failure
     let undone = plan.changes.first { !done.contains($0.id) }?.id
     guard result.exitCode != 0 || undone != nil else { return }
     let subject = failure?.id ?? undone

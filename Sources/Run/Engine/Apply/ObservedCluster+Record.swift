@@ -30,7 +30,10 @@ extension ObservedCluster {
       try state.update { record in
         record.forgetChangedWorkers()
         // These records described the data that the restore has replaced.
-        if milestone == .restored { (record.pendingRollouts, record.replicas) = (nil, nil) }
+        if milestone == .restored {
+          record.pendingRollouts = nil
+          record.replicas = nil
+        }
       }
       if let etcd = observedState.etcd {
         try state.record(etcd: etcd.recordWhenDone(observedState.cluster))

@@ -51,7 +51,9 @@ package struct ClusterClients: Sendable {
 
   /// Clients that reach nothing, for this reason.
   init(cluster: ClusterSpec, unavailable failure: Failure) {
-    (self.cluster, forwards, simulated) = (cluster, PortForwards(fleet: Fleet(members: [])), nil)
+    self.cluster = cluster
+    forwards = PortForwards(fleet: Fleet(members: []))
+    simulated = nil
     login = .unavailable(Failure(.unreachable, failure.what, why: failure.why))
   }
 

@@ -24,7 +24,8 @@ package struct EKSCredentials: Sendable {
   ///   - membership: the cluster.
   ///   - spec: the settings for AWS.
   package init(_ membership: EKSMembership, spec: EKSSpec) {
-    let (cluster, region) = (membership.cluster, membership.region)
+    let cluster = membership.cluster
+    let region = membership.region
     self.init(
       membership,
       token: {

@@ -48,7 +48,8 @@ struct EKSControlPlane: ControlPlane {
   )
     async throws -> (ObservedState, any ControlPlane)
   {
-    let (cluster, state) = (stateReader.cluster, stateReader.state)
+    let cluster = stateReader.cluster
+    let state = stateReader.state
     let spec = cluster.controlPlane.eks ?? EKSSpec()
     var facts: [String: HostFacts] = hosts.facts
     var identities: AWSIdentities?

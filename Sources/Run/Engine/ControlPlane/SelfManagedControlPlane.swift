@@ -16,7 +16,8 @@ struct SelfManagedControlPlane: ControlPlane {
   private var cluster: ClusterSpec { stateReader.cluster }
 
   private init(_ credentials: PKIOutcome, asking working: ClusterSpec, _ stateReader: StateReader) {
-    (self.credentials, self.stateReader) = (credentials, stateReader)
+    self.credentials = credentials
+    self.stateReader = stateReader
     clients = ClusterClients(
       cluster: working,
       pki: credentials.bundle,
@@ -93,7 +94,8 @@ struct SelfManagedControlPlane: ControlPlane {
     try state.update {
       $0.etcd = observedState.etcdRecord
       guard let subnets = observedState.subnets else { return }
-      ($0.podSubnets, $0.otherNodes) = (subnets.pods, subnets.otherNodes)
+      $0.podSubnets = subnets.pods
+      $0.otherNodes = subnets.otherNodes
     }
     try state.write(try kubeconfig().reveal(), to: "admin.conf")
   }

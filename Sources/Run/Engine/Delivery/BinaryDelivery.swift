@@ -135,7 +135,8 @@ struct BinaryDelivery: Sendable {
       .filter { !$0.value.isEmpty }
     let meter = TransferMeter(.download, wanted.mapValues(\.size), events: events)
     let outcomes = try await fleet.each(of: Array(wanted.keys)) { member in
-      let (host, binaries) = (member.spec.name, wanted[member.spec.name] ?? [])
+      let host = member.spec.name
+      let binaries = wanted[member.spec.name] ?? []
       let result = try await member.transport.run(
         script: CacheTransfer.download(binaries, desired: desired(host)),
         deadline: binaries.deadline

@@ -41,7 +41,8 @@ actor TransferMeter {
 
   /// Sets a host's count, which is untrusted and may be any number.
   private func set(_ count: (finished: Int, unfinished: Int), of host: String) async {
-    let (total, before) = (totals[host] ?? 0, counts[host] ?? (0, 0))
+    let total = totals[host] ?? 0
+    let before = counts[host] ?? (0, 0)
     let finished = min(total, count.finished)
     let unfinished = min(total - finished, count.unfinished)
     counts[host] = (finished, unfinished)

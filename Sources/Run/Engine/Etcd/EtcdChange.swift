@@ -16,7 +16,10 @@ package struct EtcdChange: Sendable {
   /// `cluster` has the release that the plan leads to.
   package init(cluster: ClusterSpec, fleet: Fleet, healthCheck: HealthCheck, state: StateDirectory)
   {
-    (self.cluster, self.fleet, self.healthCheck, self.state) = (cluster, fleet, healthCheck, state)
+    self.cluster = cluster
+    self.fleet = fleet
+    self.healthCheck = healthCheck
+    self.state = state
   }
 
   package func run(_ step: EtcdStep) async throws {

@@ -14,7 +14,9 @@ package struct EtcdObserver: Sendable {
   private let fleet: Fleet
 
   package init(cluster: ClusterSpec, state: StateDirectory, fleet: Fleet) {
-    (self.cluster, self.state, self.fleet) = (cluster, state, fleet)
+    self.cluster = cluster
+    self.state = state
+    self.fleet = fleet
   }
 
   /// Only the answers of the current cluster's members count.

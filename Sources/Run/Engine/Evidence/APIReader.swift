@@ -32,9 +32,8 @@ struct APIReader: Sendable {
   /// Reads the named nodes, and everything else; the kubelets of some nodes are `running`.
   func read(_ names: [String], running: Set<String>) async throws -> Reading {
     async let nodes = nodes(names, running: running)
-    let (cluster, pods): (ClusterSpec, PodReader) = (
-      clients.cluster, PodReader(api: api, cluster: clients.cluster, limit: limit)
-    )
+    let cluster: ClusterSpec = clients.cluster
+    let pods: PodReader = PodReader(api: api, cluster: clients.cluster, limit: limit)
     async let warnings = optional { [try await pods.warnings()] }
     async let systemPods = optional { try await pods.systemPods(on: Set(names)) }
     async let deployments = optional { try await pods.systemDeployments() }
@@ -63,7 +62,8 @@ struct APIReader: Sendable {
       renewals.map { Timestamp(seconds: Int64($0.1)) }.max() ?? .now()
     )
     let outcomes: OutcomeReader = OutcomeReader(api: api, limit: limit)
-    let (hasServers, hasDNS): (Bool, Bool) = (cluster.manages(.servers), known.contains("coredns"))
+    let hasServers: Bool = cluster.manages(.servers)
+    let hasDNS: Bool = known.contains("coredns")
     async let permissions = optional {
       hasServers
         ? try await api.missing(of: Permission.all(of: api.release(), hasDNS: hasDNS)) : []
@@ -135,9 +135,9 @@ struct APIReader: Sendable {
   private static func node(_ object: JSONValue) -> Node {
     let status = NodeStatus(object)
     var node = NodeEvidence(object)
-    (node.isReady, node.lacksNetwork, node.reason) = (
-      status.ready, status.lacksNetwork, status.reason
-    )
+    node.isReady = status.ready
+    node.lacksNetwork = status.lacksNetwork
+    node.reason = status.reason
     node.cordon = status.isDrained ? .byRun : status.isSchedulable ? nil : .byUser
     return (status, node)
   }

@@ -60,7 +60,8 @@ extension EvidenceReader {
     guard let found = answer.value else {
       return evidence.unchecked.append("admission and pod traffic (\(answer.error ?? ""))")
     }
-    (evidence.probes, api.closingPolicies) = (found.traffic.probes, found.traffic.policies)
+    evidence.probes = found.traffic.probes
+    api.closingPolicies = found.traffic.policies
     api.podError = found.error.map(cluster.redacting)
     evidence.unchecked += found.traffic.unchecked
     evidence.api = .given(api)

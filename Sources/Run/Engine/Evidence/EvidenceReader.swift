@@ -19,7 +19,8 @@ package struct EvidenceReader: Sendable {
 
   /// A service that takes longer than `limit` counts as silent.
   package init(_ stateReader: StateReader, limit: Duration) throws {
-    (self.stateReader, self.limit) = (stateReader, limit)
+    self.stateReader = stateReader
+    self.limit = limit
     facts = try stateReader.state.facts()
     cluster = stateReader.cluster.withAddresses(facts)
   }
@@ -179,7 +180,8 @@ package struct EvidenceReader: Sendable {
     }
     if case .failed(let failure) = answer { evidence.api = .failed(failure) }
     guard let reading = answer.value else { return [:] }
-    (evidence.api, evidence.unchecked) = (.given(reading.api), reading.unchecked)
+    evidence.api = .given(reading.api)
+    evidence.unchecked = reading.unchecked
     var nodes: [String: NodeStatus] = [:]
     for (index, name) in names.enumerated() {
       evidence.hosts[index].node = reading.nodes[name]?.evidence
@@ -216,8 +218,10 @@ extension EtcdAPI {
   fileprivate func evidence(quota: Int) async throws -> MemberEvidence {
     let status = try await status()
     var member = MemberEvidence(metrics: try await metrics(), quota: quota)
-    (member.hasLeader, member.usedSize) = (status.hasLeader, status.usedSize)
-    (member.isFull, member.isCorrupt) = (status.isFull, status.isCorrupt)
+    member.hasLeader = status.hasLeader
+    member.usedSize = status.usedSize
+    member.isFull = status.isFull
+    member.isCorrupt = status.isCorrupt
     // A learner does not answer this.
     if status.hasLeader { member.peers = (try? await members())?.flatMap(\.peerURLs) ?? [] }
     return member

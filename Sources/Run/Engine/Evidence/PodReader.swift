@@ -46,7 +46,8 @@ struct PodReader: Sendable {
     func ago(_ seconds: Int64) -> String {
       Timestamp.now().advanced(bySeconds: -seconds).description
     }
-    let (recent, settled): (String, String) = (ago(120), ago(20))
+    let recent: String = ago(120)
+    let settled: String = ago(20)
     let events: [JSONValue] = (list?["items"]?.array ?? [])
       .sorted { time($0, "lastTimestamp") > time($1, "lastTimestamp") }
     var found: Warnings = Warnings()
@@ -88,9 +89,8 @@ struct PodReader: Sendable {
 
   /// Returns nil if the pod has progressed past the event.
   private func stuckPod(of event: JSONValue) async throws -> (node: String, pod: StuckPod)? {
-    let (target, reason): (JSONValue?, String) = (
-      event["involvedObject"], event["reason"]?.string ?? ""
-    )
+    let target: JSONValue? = event["involvedObject"]
+    let reason: String = event["reason"]?.string ?? ""
     guard let name = target?["name"]?.string, let namespace = target?["namespace"]?.string,
       let pod = try await api.get(
         "/api/v1/namespaces/\(namespace.percentEncoded)/pods/\(name.percentEncoded)"
@@ -183,9 +183,8 @@ struct PodReader: Sendable {
 
   private func failure(of pod: JSONValue, withLog: Bool) async throws -> Failure {
     guard let problem = PodProblem(pod) else {
-      let (namespace, name): (String, String) = (
-        Self.namespace(of: pod), pod["metadata"]?["name"]?.string ?? ""
-      )
+      let namespace: String = Self.namespace(of: pod)
+      let name: String = pod["metadata"]?["name"]?.string ?? ""
       return Failure(
         .step,
         host: pod["spec"]?["nodeName"]?.string,

@@ -37,9 +37,8 @@ struct TrafficProber: Sendable {
 
   /// Tries nothing where a policy or the user's pod network may forbid a connection on purpose.
   func run(in evidence: Evidence) async throws -> Result {
-    let (cluster, ready): (ClusterSpec, [HostEvidence]) = (
-      evidence.cluster, evidence.hosts.filter { $0.node?.isReady == true }
-    )
+    let cluster: ClusterSpec = evidence.cluster
+    let ready: [HostEvidence] = evidence.hosts.filter { $0.node?.isReady == true }
     guard !ready.isEmpty else { return Result() }
     guard cluster.manages(.podNetwork) else {
       return Result(unchecked: ["pod traffic, because the pod network is not managed by Kubewright"]

@@ -105,7 +105,8 @@ struct NodeDrain: Sendable {
   private func awaitDeparture(from node: String, for reason: Drain.Reason, pinned: Set<String>?)
     async throws
   {
-    let (stays, isRebuild): (Bool, Bool) = (reason.stays, reason == .rebuild)
+    let stays: Bool = reason.stays
+    let isRebuild: Bool = reason == .rebuild
     var deadlines: [String: Duration] = [:]
     // Some pods may run on cordoned nodes, so that their successors come back.
     var first: Set<String>?
@@ -117,7 +118,8 @@ struct NodeDrain: Sendable {
     )
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the pods of \(node) are evicted")
     {
-      var (ending, kept): ([PendingCondition], [PendingCondition]) = ([], [])
+      var ending: [PendingCondition] = []
+      var kept: [PendingCondition] = []
       try await clients.withAnyAPI { api in
         let pods: [NodePod] = try await api.pods(on: node)
           .filter { $0.moves && first?.contains($0.uid) != false && !(stays && $0.hasEnded) }

@@ -12,7 +12,9 @@ package struct RevokedNodes: Sendable {
   private static let taint: String = "kubewright/revoked"
 
   package init(_ names: [String], _ clients: ClusterClients, events: @escaping EventSink) {
-    (self.names, self.clients, self.events) = (names, clients, events)
+    self.names = names
+    self.clients = clients
+    self.events = events
   }
 
   /// Taints the nodes, revokes their permissions, and deletes their pods.

@@ -19,7 +19,9 @@ struct ClusterReader {
   private let clients: ClusterClients
 
   init(cluster: ClusterSpec, facts: [String: HostFacts], fleet: Fleet, clients: ClusterClients) {
-    (self.cluster, self.fleet, self.clients) = (cluster, fleet, clients)
+    self.cluster = cluster
+    self.fleet = fleet
+    self.clients = clients
     self.facts = facts.filter { $1.manifestCluster == cluster.name }
   }
 

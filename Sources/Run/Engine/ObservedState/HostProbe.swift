@@ -49,7 +49,8 @@ package struct HostProbe: Sendable {
       (try? $0.get())?.facts.manifestCluster == cluster.name
     }
     let servers = isRunning ? try optionalServers(answers) : []
-    var (skipped, others) = ([String: Failure](), [Failure]())
+    var skipped: [String: Failure] = [:]
+    var others: [Failure] = []
     for host in cluster.hosts {
       // No edit of the spec can remove a member of an open group that is lost.
       let isOptional = isRunning && host.roles == [.worker] || host.membership != nil

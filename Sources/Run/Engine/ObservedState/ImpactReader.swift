@@ -159,7 +159,9 @@ extension RunningCluster.Node {
       kubelet: KubernetesVersion.reported(node.kubeletVersion),
       isReady: node.ready
     )
-    (taints, isSchedulable, isCordonedByRun) = (node.taints, node.isSchedulable, node.isDrained)
+    taints = node.taints
+    isSchedulable = node.isSchedulable
+    isCordonedByRun = node.isDrained
     maxPods = node.maxPods
     engine = RuntimeEngine(
       rawValue: String(node.runtime.prefix { $0 != ":" }).replacing("-", with: "")

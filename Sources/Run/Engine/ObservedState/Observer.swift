@@ -45,7 +45,8 @@ package struct Observer: Sendable {
     } catch  where Failures(in: error).areDownloads {
       guard intent == .up, try state.etcd().isFormed else { throw error }
       var rest: Self = self
-      (rest.scope, rest.applicationFailures) = (.infrastructure, Failures(in: error).failures)
+      rest.scope = .infrastructure
+      rest.applicationFailures = Failures(in: error).failures
       let found: ObservedCluster = try await rest.observe([], [])
       // Only an API repair may continue if the pod network is among the failed manifests and
       // charts.
@@ -243,7 +244,9 @@ package struct Observer: Sendable {
 
   func records() throws -> ObservedState {
     if intent != .reset { try cluster.requireAddresses() }
-    let (sharedVersion, etcd, stored) = try (state.sharedVersion(), state.etcd(), state.read())
+    let sharedVersion = try state.sharedVersion()
+    let etcd = try state.etcd()
+    let stored = try state.read()
     if intent != .reset { try stored.requireUnrevoked(cluster.hosts) }
     let record = ObservedState.Record(
       directory: state.path,

@@ -25,7 +25,8 @@ package struct Renderer: Sendable {
   )
     async throws -> [HostContext]
   {
-    let (cluster, facts) = (observedState.cluster, observedState.facts)
+    let cluster = observedState.cluster
+    let facts = observedState.facts
     let userFiles = try UserFiles(reading: cluster.namedFiles)
 
     let binaryFiles = try await binaryFiles(for: observedState, naming: naming)
@@ -119,7 +120,8 @@ package struct Renderer: Sendable {
     async throws
     -> [Architecture: [String: BinaryFile]]
   {
-    let (cluster, facts) = (observedState.cluster, observedState.facts)
+    let cluster = observedState.cluster
+    let facts = observedState.facts
     if let binaries = inputs.binaries { return try binaries(cluster) }
     var binaryFiles: [Architecture: [String: BinaryFile]] = [:]
     for architecture in Set(facts.values.map(\.architecture)) {

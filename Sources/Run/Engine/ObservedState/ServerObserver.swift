@@ -19,9 +19,10 @@ struct ServerObserver: Sendable {
   /// Returns the observed state with the servers, and with the upgrade path that the planner
   /// derives from them.
   func observe(after hosts: ObservedState, hasExpiredCA: Bool) async throws -> ObservedState {
-    let (state, fleet, events, facts) = (
-      stateReader.state, stateReader.fleet, stateReader.events, hosts.facts
-    )
+    let state = stateReader.state
+    let fleet = stateReader.fleet
+    let events = stateReader.events
+    let facts = hosts.facts
     async let members = EtcdObserver(cluster: cluster, state: state, fleet: fleet)
       .observe(facts, clients, events)
     let reader = ClusterReader(cluster: cluster, facts: facts, fleet: fleet, clients: clients)

@@ -50,8 +50,13 @@ package struct StateReader: Sendable {
     artifactEvents: @escaping @Sendable (ArtifactEvent) async -> Void,
     inputs: ReaderInputs? = nil
   ) {
-    (self.cluster, self.state, self.fleet, self.previous) = (cluster, state, fleet, previous)
-    (self.artifacts, self.events, self.artifactEvents) = (artifacts, events, artifactEvents)
+    self.cluster = cluster
+    self.state = state
+    self.fleet = fleet
+    self.previous = previous
+    self.artifacts = artifacts
+    self.events = events
+    self.artifactEvents = artifactEvents
     simulated = inputs
   }
 
@@ -109,7 +114,8 @@ package struct StateReader: Sendable {
     -> ClusterPlan
   {
     var reader = observer(for: intent)
-    (reader.naming, reader.rebuilds) = (naming, rebuilds)
+    reader.naming = naming
+    reader.rebuilds = rebuilds
     return try Planner.plan(try await reader.observe().observedState, for: intent)
   }
 

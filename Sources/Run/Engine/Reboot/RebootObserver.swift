@@ -16,12 +16,15 @@ package struct RebootObserver: Sendable {
   private let request: RebootRequest
 
   package init(_ stateReader: StateReader, _ request: RebootRequest) {
-    (self.stateReader, self.request) = (stateReader, request)
+    self.stateReader = stateReader
+    self.request = request
   }
 
   /// First waits for the hosts that an interrupted run has told to reboot.
   package func observe(timeout: Duration) async throws -> ObservedCluster {
-    let (cluster, state, fleet) = (stateReader.cluster, stateReader.state, stateReader.fleet)
+    let cluster = stateReader.cluster
+    let state = stateReader.state
+    let fleet = stateReader.fleet
     var observedState = try stateReader.observer(for: .reboot).records()
     let controlPlane: any ControlPlane = try await stateReader.recordedControlPlane()
     let clients: ClusterClients = controlPlane.clients

@@ -97,7 +97,8 @@ struct Rebooter: Sendable {
     let host = member.spec.name
     let poll = Poll(until: "\(host) is back", timeout: bootLimit, events)
     while true {
-      var (boot, reason): (String?, String?) = (nil, "it is shutting down")
+      var boot: String? = nil
+      var reason: String? = "it is shutting down"
       do { boot = try await member.access.bootID() } catch let failure as Failure {
         reason = failure.cause
       }

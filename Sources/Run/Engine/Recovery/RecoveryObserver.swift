@@ -22,7 +22,8 @@ package struct RecoveryObserver: Sendable {
   /// Returns the facts of the cluster's hosts, and their files in the order of the spec.
   package func hosts() async throws -> (ObservedState, [RecoverableFiles]) {
     var record: ObservedState.Record = try observer.records().record
-    (record.lacksKeys, record.recovery) = (false, nil)
+    record.lacksKeys = false
+    record.recovery = nil
     let answers = try await stateReader.probe.each()
     let probes = answers.compactMapValues { try? $0.get() }
       .filter { $1.facts.manifestCluster == cluster.name }

@@ -43,7 +43,8 @@ struct RestartedWorkload: Sendable {
 
   /// Reads an item of a list, which does not name its kind.
   init(_ object: JSONValue, _ kind: Workload.Kind) {
-    let (metadata, spec) = (object["metadata"], object["spec"])
+    let metadata = object["metadata"]
+    let spec = object["spec"]
     let template: JSONValue? = spec?["template"]
     workload = Workload(object, kind)
     blocker = workload.hold?.rawValue
@@ -82,7 +83,8 @@ struct RestartedWorkload: Sendable {
       return workload.namespace == "kube-system" ? 2 : 3
     }
     return Dictionary(grouping: all, by: tier).sorted { $0.key < $1.key }.flatMap { _, members in
-      var (rounds, taken): ([[Self]], [String: Int]) = ([], [:])
+      var rounds: [[Self]] = []
+      var taken: [String: Int] = [:]
       for workload in members.sorted(by: { $0.path < $1.path }) {
         let turn: Int = taken[workload.namespace, default: 0]
         if turn == rounds.count { rounds.append([]) }

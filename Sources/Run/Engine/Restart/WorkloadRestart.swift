@@ -50,7 +50,10 @@ package struct WorkloadRestart: Sendable {
     timeout: Duration,
     events: @escaping EventSink
   ) {
-    (self.clients, self.purpose, self.timeout, self.events) = (clients, purpose, timeout, events)
+    self.clients = clients
+    self.purpose = purpose
+    self.timeout = timeout
+    self.events = events
   }
 
   /// With `isRepair`, the run waits neither for `upgrade.between` nor for clients of the API.
@@ -64,7 +67,8 @@ package struct WorkloadRestart: Sendable {
     isRepair: Bool
   ) async throws {
     self.init(clients, so: purpose, timeout: timeout, events: stateReader.events)
-    (tolerated, self.isRepair) = (stateReader.tolerated, isRepair)
+    tolerated = stateReader.tolerated
+    self.isRepair = isRepair
     guard !isRepair else { return }
     between = RolloutChecks(clients, stateReader)
     let servers: [String] = clients.cluster.hosts(with: .controlPlane).map(\.name)

@@ -68,7 +68,8 @@ package struct RestoreObserver: Sendable {
   private func resources(of hosts: ObservedState, for record: RestoreRecord) async throws
     -> ObservedCluster
   {
-    var (restored, facts) = (hosts.record, hosts.facts)
+    var restored = hosts.record
+    var facts = hosts.facts
     restored.etcd = record.etcd
     // The data of an adopted cluster is not taken over any more.
     for host in facts.keys { facts[host]?.etcdData = nil }

@@ -16,7 +16,9 @@ package struct RestoreValidator: Sendable {
 
   package init(_ observedState: ObservedState, _ record: RestoreRecord, _ stateReader: StateReader)
   {
-    (self.observedState, self.record, fleet) = (observedState, record, stateReader.fleet)
+    self.observedState = observedState
+    self.record = record
+    fleet = stateReader.fleet
     restorer = Restorer(observedState: observedState, stateReader: stateReader)
   }
 

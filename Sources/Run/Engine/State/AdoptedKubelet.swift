@@ -9,7 +9,10 @@ struct AdoptedKubelet: Sendable, Equatable, Codable {
   private let config: String
   private let flags: [String: [String]]
 
-  init(_ settings: ComponentSettings) { (config, flags) = (settings.config.yaml, settings.flags) }
+  init(_ settings: ComponentSettings) {
+    config = settings.config.yaml
+    flags = settings.flags
+  }
 
   var managers: ResourceManagers { ResourceManagers(config: config) { flags[$0] ?? [] } }
 }

@@ -89,7 +89,9 @@ extension StateRecord {
       guard var known = hosts.first(where: { $0.name == spec.name && $0.hasLogin(of: spec) }),
         known.roles.contains(.controlPlane)
       else { return nil }
-      (known.roles, known.machine, known.isLeaving) = ([.controlPlane], nil, false)
+      known.roles = [.controlPlane]
+      known.machine = nil
+      known.isLeaving = false
       return known
     }
   }

@@ -92,7 +92,8 @@ private struct PreviousEtcd: Decodable {
       case (true, false): .running
       }
     var record = EtcdRecord(phase, initialClusters: entrances, adoptedData: adoptedData)
-    (record.learners, record.release) = (learners, release)
+    record.learners = learners
+    record.release = release
     return record
   }
 }

@@ -21,7 +21,8 @@ package struct RevocationRecord: Sendable, Equatable, Codable {
   package var repeats: Bool = false
 
   package init(hosts: [String], includesOperator: Bool, replacesAllKeys: Bool) {
-    (self.hosts, self.includesOperator) = (hosts, includesOperator)
+    self.hosts = hosts
+    self.includesOperator = includesOperator
     self.replacesAllKeys = replacesAllKeys
   }
 

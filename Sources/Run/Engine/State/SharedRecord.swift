@@ -43,7 +43,8 @@ extension StateDirectory {
       push: @escaping @Sendable () async throws -> Void,
       confirmLock: @escaping @Sendable (_ writes: Bool) async throws -> Void
     ) {
-      (self.push, self.confirmLock) = (push, confirmLock)
+      self.push = push
+      self.confirmLock = confirmLock
     }
   }
 

@@ -116,11 +116,15 @@ package struct StateRecord: Sendable, Equatable, Codable {
   mutating func set(restore next: RestoreRecord?, etcd: EtcdRecord) {
     let previous: RestoreRecord? = endedRestore ?? formerRestore
     formerRestore = next?.phase == .stopped ? previous : nil
-    (restore, self.etcd) = (next ?? previous, etcd)
+    restore = next ?? previous
+    self.etcd = etcd
   }
 
   /// Ends the restore in a backup's record, where it can be neither continued nor undone.
-  mutating func endRestore() { (restore, formerRestore) = (endedRestore, nil) }
+  mutating func endRestore() {
+    restore = endedRestore
+    formerRestore = nil
+  }
 
   package mutating func add(changedWorkers names: some Sequence<String>) {
     changedWorkers = Set(changedWorkers).union(names).sorted()

@@ -82,7 +82,8 @@ struct ClientHealth {
   }
 
   private func watches(of hosts: [String]) async throws -> OpenWatches? {
-    let (clients, name) = (healthCheck.clients, gauge)
+    let clients = healthCheck.clients
+    let name = gauge
     let metrics: [[String]]? = try await unlessDown {
       try await hosts.concurrentMap(limit: KubernetesAPI.requestLimit) { host in
         try await clients.withAPI(of: host) { try await $0.watchMetrics(name) }

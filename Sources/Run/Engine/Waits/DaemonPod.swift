@@ -18,7 +18,8 @@ struct DaemonPod: Sendable {
   init?(_ object: JSONValue) {
     let pod: NodePod = NodePod(object)
     guard pod.controller?.kind == "DaemonSet" else { return nil }
-    (owner, works) = (pod.workload, pod.works(at: .now()))
+    owner = pod.workload
+    works = pod.works(at: .now())
     let starts: [String] = (object["status"]?["containerStatuses"]?.array ?? []).map {
       $0["state"]?["running"]?["startedAt"]?.string ?? ""
     }

@@ -16,7 +16,9 @@ package struct FinalComparison: Sendable {
   private let timeout: Duration
 
   package init(_ clients: ClusterClients, _ stateReader: StateReader, timeout: Duration = .zero) {
-    (self.clients, self.stateReader, self.timeout) = (clients, stateReader, timeout)
+    self.clients = clients
+    self.stateReader = stateReader
+    self.timeout = timeout
   }
 
   private var state: StateDirectory { stateReader.state }
@@ -64,7 +66,8 @@ package struct FinalComparison: Sendable {
   /// Returns how nodes, API servers and members of etcd differ from the spec, besides skipped hosts.
   package func hosts(after observedState: ObservedState) async throws -> [Failure] {
     guard applies else { return [] }
-    var (found, strays): ([Failure], [String]) = ([], [])
+    var found: [Failure] = []
+    var strays: [String] = []
     let known: [Failure] = observedState.leaving?.remaining ?? []
     // An API server enters the service `kubernetes` some seconds after its start, and leaves it likewise.
     let loop = WorkloadWait(timeout: min(timeout, .seconds(60)), events: stateReader.events)
@@ -97,7 +100,8 @@ package struct FinalComparison: Sendable {
   /// Returns the recorded workloads that are still not ready; with `settles`, the record loses the rest.
   package func recordedWorkloads(settles: Bool = false) async throws -> [Failure] {
     let record: StateRecord = try state.read()
-    var (lags, open): ([PendingCondition], [Replicas]) = ([], [])
+    var lags: [PendingCondition] = []
+    var open: [Replicas] = []
     for counts in record.replicas ?? [] where applies {
       let (found, rest) = try await counts.compare(clients, tolerated: stateReader.tolerated)
       lags += found

@@ -14,7 +14,9 @@ struct HostComparison {
   private var seen: [String: (start: String?, since: Duration)] = [:]
 
   init(_ baseline: Baseline, tolerated: Set<String>, settling: Duration) {
-    (self.baseline, self.tolerated, self.settling) = (baseline, tolerated, settling)
+    self.baseline = baseline
+    self.tolerated = tolerated
+    self.settling = settling
   }
 
   /// The DaemonSets that must be ready again.

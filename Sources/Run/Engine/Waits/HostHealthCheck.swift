@@ -129,9 +129,8 @@ struct HostHealthCheck {
   {
     var regressions: [String: [PendingCondition]] = [:]
     for (host, comparison) in open where !comparison.daemonSets.isEmpty {
-      let (node, names): (String, [String]) = (
-        healthCheck.nodeName(of: host), comparison.daemonSets
-      )
+      let node: String = healthCheck.nodeName(of: host)
+      let names: [String] = comparison.daemonSets
       let (pods, lacking, bootID) = try await healthCheck.clients.withAnyAPI { api in
         let bootID: String? = try await api.bootID(of: node)
         let pods: [String: DaemonPod] = try await api.daemonPods(on: node)

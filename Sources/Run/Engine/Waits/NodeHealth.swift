@@ -109,7 +109,8 @@ struct NodeHealth {
   /// Waits until kube-proxy has written its rules: a node is Ready even while it reaches no
   /// service.
   func awaitProxies(on hosts: [String]) async throws {
-    var (waiting, unknown) = (hosts, [String]())
+    var waiting = hosts
+    var unknown: [String] = []
     let network = health.observedState.cluster.network
     func problem() async throws -> String? {
       let answers = try await health.fleet.each(of: waiting) {

@@ -28,7 +28,10 @@ package struct Poll: Sendable {
 
   /// Begins the timeout again if `progress` is higher than ever before.
   mutating func extend(for progress: Int) {
-    if progress > furthest { (begin, furthest) = (Time.now, progress) }
+    if progress > furthest {
+      begin = Time.now
+      furthest = progress
+    }
   }
 
   /// Returns the failure for a wait that ends with `reason`.

@@ -21,7 +21,8 @@ package struct Replicas: Sendable, Equatable, Codable {
 
   init(of ending: [NodePod], among all: [NodePod], on hosts: [String] = []) {
     let now: Timestamp = .now()
-    (self.hosts, counted) = (hosts, now.seconds)
+    self.hosts = hosts
+    counted = now.seconds
     let affected: [String: Int] = Self.countReady(ending.filter { $0.works(at: now) })
     namespaces = Self.namespaces(of: ending)
     ready = Self.countReady(all.filter { $0.works(at: now) }).filter { affected[$0.key] != nil }
@@ -81,9 +82,8 @@ package struct Replicas: Sendable, Equatable, Codable {
         PendingCondition(name: pod.workload, text: "\(pod.title) \(state)")
       )
     }
-    let (now, known): ([String: Int], Set<String?>) = (
-      Self.countReady(all), Set(pods.map(\.replicaOf))
-    )
+    let now: [String: Int] = Self.countReady(all)
+    let known: Set<String?> = Set(pods.map(\.replicaOf))
     if matters(at: .now()),
       ready.contains(where: { now[$0.key, default: 0] < $0.value && !known.contains($0.key) })
     {

@@ -21,7 +21,9 @@ struct RolloutChecks: Sendable {
   let inputs: ReaderInputs
 
   init(_ clients: ClusterClients, _ stateReader: StateReader) {
-    (self.clients, state, events) = (clients, stateReader.state, stateReader.events)
+    self.clients = clients
+    state = stateReader.state
+    events = stateReader.events
     inputs = stateReader.inputs
   }
 

@@ -48,7 +48,8 @@ struct HealthBaselines {
       try await healthCheck.clients.pods(on: names).filter { $0.works(at: .now()) }
     }
     pods = Dictionary(grouping: ready ?? [], by: \.node)
-    (restarted, firstWait) = ([], nil)
+    restarted = []
+    firstWait = nil
   }
 }
 

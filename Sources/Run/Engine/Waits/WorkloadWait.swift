@@ -59,7 +59,8 @@ struct WorkloadWait: Sendable {
         reasons = look.lags.prefix(10).map(\.text)
         lastAnswer = Time.now
       } catch let failure as Failure where [.unreachable, .step].contains(failure.kind) {
-        (reasons, lastAnswer) = ([failure.why ?? failure.what], Time.now)
+        reasons = [failure.why ?? failure.what]
+        lastAnswer = Time.now
       } catch let failure as Failure
         where failure.kind.isAccessDenied && Time.now < lastAnswer + min(timeout, .seconds(10))
       {

@@ -127,7 +127,8 @@ package struct Drawing {
   }
 
   private func path(_ cable: DrawingLayout.Cable) -> String {
-    let (first, second) = (cable.first, cable.second)
+    let first = cable.first
+    let second = cable.second
     if first.isOnTop == second.isOnTop {
       // The machines are in the same row, so the cable goes below them.
       let low = first.y + Self.stub + 20

@@ -110,7 +110,8 @@ extension DockerTopologyReader {
     _ links: [NetworkLink],
     _ management: CIDR
   ) -> Machine {
-    let (settings, configuration) = (device.settings, device.configuration)
+    let settings = device.settings
+    let configuration = device.configuration
     var machine = Machine(
       name: device.name,
       address: address,

@@ -10,7 +10,8 @@ struct ExpectedRoutes: Sendable {
 
   /// Returns the addresses that other routers announce to `machine`.
   func addresses(for machine: Machine) -> [IPAddress] {
-    var (reached, open): (Set<String>, [String]) = ([machine.name], [machine.name])
+    var reached: Set<String> = [machine.name]
+    var open: [String] = [machine.name]
     while let name = open.popLast() {
       for link in topology.links {
         let routers: [String] = link.ends.filter(speaksOSPF).map(\.machine)

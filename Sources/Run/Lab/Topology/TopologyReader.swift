@@ -225,7 +225,8 @@ struct TopologyReader {
     _ management: CIDR
   ) -> LinkEnd? {
     guard let parts = document.endpoint(entry, host: "HOST") else { return nil }
-    let (machine, interface) = (parts[0], parts[1])
+    let machine = parts[0]
+    let interface = parts[1]
     guard machines.contains(machine) else {
       document.error(
         at: entry,

@@ -17,7 +17,8 @@ package struct AdoptedFiles {
 
   /// `directory` is empty, or has a final slash.
   package init(of settings: ClusterAdoption, in directory: String) {
-    (self.settings, self.directory) = (settings, directory)
+    self.settings = settings
+    self.directory = directory
   }
 
   func requireFree() throws {

@@ -16,7 +16,9 @@ package struct ExistingHost: Sendable {
   static let all: [String] = ExistingCluster.components + ["kubelet", "kube-proxy"]
 
   package init(ssh: SSHSpec?, facts: HostFacts, files: ClusterFiles) {
-    (self.ssh, self.facts, self.files) = (ssh, facts, files)
+    self.ssh = ssh
+    self.facts = facts
+    self.files = files
     for name in Self.all { components[name] = read(name) }
   }
 

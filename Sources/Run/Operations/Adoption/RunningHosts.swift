@@ -37,7 +37,8 @@ struct RunningHosts {
       }
       let resolved: String = "/run/systemd/resolve/resolv.conf"
       if host.facts.paths.contains(resolved) { running.resolvers = resolved }
-      (running.labels, running.taints) = (Self.labels(of: node), Self.taints(of: node))
+      running.labels = Self.labels(of: node)
+      running.taints = Self.taints(of: node)
       // `up` sets these in any case, so the spec needs their values, whoever has set them.
       for key in ClusterObjects.labels(of: own, in: spec).keys {
         running.labels[key] = node["metadata"]?["labels"]?[key]?.string

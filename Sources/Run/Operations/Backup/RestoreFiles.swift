@@ -33,7 +33,8 @@ package struct RestoreFiles: Sendable {
     let stem = String(path.dropLast(suffix.count))
     let state: String = "\(stem).state"
     guard Self.isDatabase(path) || suffix == ".db" && access(state, F_OK) == 0 else {
-      (encrypted, snapshot) = (path, "\(stem).db")
+      encrypted = path
+      snapshot = "\(stem).db"
       return
     }
     try Self.require(
@@ -49,7 +50,8 @@ package struct RestoreFiles: Sendable {
         remedy: "name the snapshot \(stem).db, and the state \(state)"
       )
     }
-    (encrypted, snapshot) = (state, path)
+    encrypted = state
+    snapshot = path
   }
 
   /// Fills the new directory `directory` with the contents of a backup.

@@ -39,9 +39,8 @@ package struct Checkout: Sendable {
   ) -> String {
     guard !path.hasPrefix("~") else { return path }
     let absolute: String = path.hasPrefix("/") ? path : directory + path
-    let (plain, home): (String, String) = (
-      URL(filePath: absolute).standardized.path, Self.prefix(home)
-    )
+    let plain: String = URL(filePath: absolute).standardized.path
+    let home: String = Self.prefix(home)
     if plain.hasPrefix(directory), !home.hasPrefix(directory) {
       return String(plain.dropFirst(directory.count))
     }

@@ -104,7 +104,8 @@ package struct ConvertOperation: Sendable {
       URL(filePath: path).absoluteURL.deletingLastPathComponent().resolvingSymlinksInPath().path
         .split(separator: "/")
     }
-    let (start, end): ([Substring], [Substring]) = (parts(file), parts(source))
+    let start: [Substring] = parts(file)
+    let end: [Substring] = parts(source)
     let common: Int = zip(start, end).prefix { $0 == $1 }.count
     guard common == start.count || !file.hasPrefix("/") && !source.hasPrefix("/") else {
       return "/" + end.map { "\($0)/" }.joined()

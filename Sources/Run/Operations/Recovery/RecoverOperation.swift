@@ -22,7 +22,9 @@ package struct RecoverOperation: Sendable {
   private var observer: RecoveryObserver { RecoveryObserver(session.stateReader) }
 
   package init(_ session: ClusterSession, timeout: Duration, mayEndSharing: Bool = false) {
-    (self.session, self.timeout, self.mayEndSharing) = (session, timeout, mayEndSharing)
+    self.session = session
+    self.timeout = timeout
+    self.mayEndSharing = mayEndSharing
   }
 
   /// Returns what is left for the user to do, and what is left over; nil, without a change, unless the user `agrees`.

@@ -18,7 +18,8 @@ struct RecoveredCluster: Sendable {
   init(_ observedState: ObservedState, _ files: [RecoverableFiles], hasExpired: (String) -> Bool)
     throws
   {
-    (self.observedState, self.files) = (observedState, files)
+    self.observedState = observedState
+    self.files = files
     let witnesses: [RecoverableFiles] = files.filter(\.hasAPIServer)
     guard let owner = observedState.authority, !witnesses.isEmpty else {
       throw Failure(

@@ -35,7 +35,8 @@ package struct RestoreInput: Sendable {
     else {
       throw Failure(.invalidInput, "the snapshot in the backup is damaged", remedy: "use another")
     }
-    (source, self.directory) = (.backup(file: file, data: digest), directory)
+    source = .backup(file: file, data: digest)
+    self.directory = directory
     cameWithKeys = kind == .backup
   }
 
@@ -58,7 +59,10 @@ package struct RestoreInput: Sendable {
     guard let copy, !session.state.hasAuthorities else { return session.stateReader }
     // Previous addresses show an endpoint that leads nowhere; other hosts may run the original.
     let names = Set<String>(session.cluster.hosts.map(\.name))
-    try copy.update { ($0.hosts, $0.restore) = ($0.hosts.filter { names.contains($0.name) }, nil) }
+    try copy.update {
+      $0.hosts = $0.hosts.filter { names.contains($0.name) }
+      $0.restore = nil
+    }
     var stateReader: StateReader = session.stateReader
     stateReader.state = copy
     return stateReader

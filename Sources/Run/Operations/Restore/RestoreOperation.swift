@@ -31,8 +31,10 @@ package struct RestoreOperation: Sendable {
     timeout: Duration,
     mayContinue: Bool = true
   ) {
-    (self.session, self.input) = (session, input)
-    (self.timeout, self.mayContinue) = (timeout, mayContinue)
+    self.session = session
+    self.input = input
+    self.timeout = timeout
+    self.mayContinue = mayContinue
   }
 
   /// Validates the data, passes the plan to `show`, and leaves nothing behind.

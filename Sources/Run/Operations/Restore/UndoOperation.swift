@@ -11,7 +11,8 @@ package struct UndoOperation: Sendable {
   private let timeout: Duration
 
   package init(_ session: ClusterSession, timeout: Duration) {
-    (self.session, self.timeout) = (session, timeout)
+    self.session = session
+    self.timeout = timeout
   }
 
   /// Runs the steps, unless `agrees` throws.

@@ -12,7 +12,8 @@ package struct PlanOperation: Sendable {
 
   /// The plan also discards the state of the workers `rebuilds`.
   package init(_ session: ClusterSession, rebuilding rebuilds: [String] = []) {
-    (self.session, self.rebuilds) = (session, rebuilds)
+    self.session = session
+    self.rebuilds = rebuilds
   }
 
   private func makePlan(naming: MemberNaming) async throws -> ClusterPlan {

@@ -19,7 +19,8 @@ struct SpecHistory {
   /// changed.
   func record(after scope: PlanScope = .everything) throws {
     guard let text = session.specText else { return }
-    let (known, chosen) = (try session.state.read(), session.addresses.chosen)
+    let known = try session.state.read()
+    let chosen = session.addresses.chosen
     if scope == .infrastructure, known.chosenAddresses == chosen, let agreed = known.agreedSpec,
       let hosts = SpecReader.read(text: agreed, file: "").unchecked?.hosts,
       hosts.map(\.name) == session.cluster.listedHosts.map(\.name),

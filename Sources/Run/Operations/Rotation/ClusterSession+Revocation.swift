@@ -12,7 +12,8 @@ extension ClusterSession {
   /// asked.
   /// - Throws: `Failure` for an unknown host, and if the keys cannot be replaced now.
   func revocation(of hosts: [String], includesOperator: Bool) async throws -> Revocation {
-    let (record, store): (StateRecord, any CredentialStore) = (try state.read(), stateReader.store)
+    let record: StateRecord = try state.read()
+    let store: any CredentialStore = stateReader.store
     let expired: [AuthorityName] =
       try store.expiredAuthorities(isReplaced: false) + store.expiredAuthorities(isReplaced: true)
     let earlier: String? =

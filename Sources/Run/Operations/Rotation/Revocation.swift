@@ -46,7 +46,9 @@ struct Revocation: Sendable {
       unfinished?.hosts == all.hosts && unfinished?.includesOperator == all.includesOperator
     record = continues ? unfinished ?? all : all
     replacesSharedKey = isShared && all.includesOperator && unfinished?.includesOperator != true
-    (self.cluster, self.isShared, phases) = (cluster, isShared, found)
+    self.cluster = cluster
+    self.isShared = isShared
+    phases = found
   }
 
   /// Before Kubernetes 1.21, a new key for tokens would cut all pods off from the API.
@@ -61,7 +63,8 @@ struct Revocation: Sendable {
   var steps: [RotationStep] {
     let stages: [RevocationRecord.Stage] = RevocationRecord.Stage.allCases
     let hosts: [String] = record.hosts
-    var (left, next): ([Key: RotationPhase], RevocationRecord) = (phases, record)
+    var left: [Key: RotationPhase] = phases
+    var next: RevocationRecord = record
     var steps: [RotationStep] = (replacesSharedKey ? [.replaceSharedKey] : []) + [.record(record)]
     if !hosts.isEmpty { steps.append(.isolateNodes(hosts)) }
     steps += Self.steps(of: record.stage, &left)
@@ -69,7 +72,8 @@ struct Revocation: Sendable {
       stages.drop { $0 != record.stage }.dropFirst().map { ($0, record.repeats) }
     if record.repeats { rest += stages.dropFirst().map { ($0, false) } }
     for (stage, repeats) in rest {
-      (next.stage, next.repeats) = (stage, repeats)
+      next.stage = stage
+      next.repeats = repeats
       steps += [.record(next)] + Self.steps(of: stage, &left)
     }
     if !hosts.isEmpty { steps.append(.deleteNodes(hosts)) }
@@ -155,7 +159,8 @@ struct Revocation: Sendable {
   }
 
   var manualSteps: [String] {
-    let (isServer, isOperator): (Bool, Bool) = (record.replacesAllKeys, record.includesOperator)
+    let isServer: Bool = record.replacesAllKeys
+    let isOperator: Bool = record.includesOperator
     let hosts: String = NameList.of(record.hosts)
     let lines: [(applies: Bool, text: String)] = [
       (

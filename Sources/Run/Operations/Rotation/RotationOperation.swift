@@ -37,9 +37,10 @@ package struct RotationOperation: Sendable {
     timeout: Duration,
     allowsLosses: Bool = true
   ) {
-    (self.session, self.rotation, self.timeout, self.allowsLosses) = (
-      session, rotation, timeout, allowsLosses
-    )
+    self.session = session
+    self.rotation = rotation
+    self.timeout = timeout
+    self.allowsLosses = allowsLosses
   }
 
   /// Returns nil, and changes nothing, unless the user `agrees`.
@@ -77,9 +78,8 @@ package struct RotationOperation: Sendable {
       )
       if let revocation = plan.revocation {
         // A worker that is down must not keep the holder in the cluster.
-        (steps.revoked, steps.absent) = (
-          revocation.record.hosts, Set(plan.pending?.skippedHosts ?? [])
-        )
+        steps.revoked = revocation.record.hosts
+        steps.absent = Set(plan.pending?.skippedHosts ?? [])
       }
       var ready: Replicas?
       if let found {
@@ -87,7 +87,8 @@ package struct RotationOperation: Sendable {
           without: found.observedState.skipped.keys + steps.revoked
         )
       }
-      var (last, secrets): (ApplyOperation.Outcome, Int) = (.declined, 0)
+      var last: ApplyOperation.Outcome = .declined
+      var secrets: Int = 0
       for step in plan.steps { try await take(step, steps, &last, &secrets) }
       last = last.adding(try await steps.leftovers(since: ready))
       return Result(outcome: last, secrets: secrets, plan: plan)
@@ -95,9 +96,8 @@ package struct RotationOperation: Sendable {
   }
 
   private func requireSupport() throws {
-    let (cluster, release): (ClusterSpec, KubernetesVersion) = (
-      session.cluster, session.cluster.kubernetes.version
-    )
+    let cluster: ClusterSpec = session.cluster
+    let release: KubernetesVersion = session.cluster.kubernetes.version
     if rotation == .secretsKey, cluster.secretsEncryption.provider == .identity {
       throw Failure(
         .invalidInput,
@@ -135,7 +135,8 @@ package struct RotationOperation: Sendable {
 
   /// A new rotation needs hosts that match the spec, and an interrupted one shows how they differ.
   private func plan() async throws -> (RotationPlan, ObservedCluster?) {
-    var (expired, begun): ([AuthorityName], [AuthorityName]) = ([], [])
+    var expired: [AuthorityName] = []
+    var begun: [AuthorityName] = []
     let phase: RotationPhase
     switch rotation {
     case .authority(let name):
@@ -216,7 +217,8 @@ package struct RotationOperation: Sendable {
     _ last: inout ApplyOperation.Outcome,
     _ secrets: inout Int
   ) async throws {
-    let (cluster, words): (ClusterSpec, String) = (session.cluster, step.effect.words)
+    let cluster: ClusterSpec = session.cluster
+    let words: String = step.effect.words
     func change(_ body: () throws -> Void) async throws { try await steps.change(words, body) }
     switch step {
     case .requireOwnServers: try await steps.requireOwnServers()

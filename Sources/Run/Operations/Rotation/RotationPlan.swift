@@ -120,7 +120,9 @@ package struct RotationPlan: Sendable {
       hosts: revocation.record.hosts,
       includesOperator: revocation.record.includesOperator
     )
-    (self.cluster, steps, continues) = (cluster, revocation.steps, revocation.continues)
+    self.cluster = cluster
+    steps = revocation.steps
+    continues = revocation.continues
     self.revocation = revocation
   }
 
@@ -132,7 +134,8 @@ package struct RotationPlan: Sendable {
     expired: [AuthorityName] = [],
     begun: [AuthorityName] = []
   ) {
-    (self.rotation, self.cluster) = (rotation, cluster)
+    self.rotation = rotation
+    self.cluster = cluster
     continues = expired.isEmpty && (phase != .none || !begun.isEmpty)
     func phases(_ first: [RotationStep], _ second: [RotationStep], _ last: [RotationStep])
       -> [RotationStep]

@@ -31,7 +31,9 @@ struct RotationSteps: Sendable {
     allowsLosses: Bool = true,
     agrees: @escaping ApplyOperation.Consent
   ) {
-    (self.session, self.timeout, self.allowsLosses) = (session, timeout, allowsLosses)
+    self.session = session
+    self.timeout = timeout
+    self.allowsLosses = allowsLosses
     approval = Approval(of: agreement, allowsLosses: allowsLosses, agrees: agrees)
   }
 

@@ -53,7 +53,8 @@ actor HostLock {
   func release() async {
     script?.cancel()
     await script?.value
-    (script, last) = (nil, .open)
+    script = nil
+    last = .open
   }
 
   private func run(_ signal: AsyncStream<Void>.Continuation) async -> State {

@@ -52,7 +52,8 @@ actor OperatorLock {
   ) async throws -> Result {
     guard try session.state.shared() != nil else { return try await body() }
     let lock = try OperatorLock(session)
-    let (shared, silent) = (SharedState(session), UnresponsiveHosts())
+    let shared = SharedState(session)
+    let silent = UnresponsiveHosts()
     let patience: Duration = session.minimumTimeout.limit(.seconds(120))
     let sharing = StateDirectory.Sharing(
       push: {
@@ -111,7 +112,8 @@ actor OperatorLock {
       task.cancel()
     }
     try Task.checkCancellation()
-    (asking, countsPreviousHosts) = (nil, true)
+    asking = nil
+    countsPreviousHosts = true
     if let person = await tally().busy.values.max() { throw Self.failure(person) }
     await namePreviousHosts()
   }
@@ -165,7 +167,8 @@ actor OperatorLock {
     var found: Tally = await tally()
     guard !found.open.isEmpty else { return nil }
     let poll = Poll(until: "most servers are locked", timeout: patience, session.events)
-    var (asked, left): ([String], Int) = (found.open, attempts)
+    var asked: [String] = found.open
+    var left: Int = attempts
     while true {
       await withTaskGroup(of: Void.self) { [holds, asked] group in
         for name in asked { group.addTask { await holds[name]?.take() } }

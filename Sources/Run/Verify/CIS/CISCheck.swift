@@ -48,7 +48,8 @@ package struct CISCheck: Sendable, Equatable, Encodable {
       ($0.name, cluster.services(on: $0).map(\.binary))
     }
     return CISRule.all.flatMap { rule -> [Self] in
-      var (checks, places): ([Self], [String: Int]) = ([], [:])
+      var checks: [Self] = []
+      var places: [String: Int] = [:]
       for (name, own) in components where own.contains(rule.component) {
         let check: Self = Self(rule, on: name, found[name])
         let key: String = check.seen
@@ -64,14 +65,19 @@ package struct CISCheck: Sendable, Equatable, Encodable {
   }
 
   private init(_ rule: CISRule, on name: String, _ host: CISHost?) {
-    (id, description, fix, hosts) = (rule.number, rule.description, rule.fix, [name])
+    id = rule.number
+    description = rule.description
+    fix = rule.fix
+    hosts = [name]
     guard let host, host.running.contains(rule.component) else {
-      (verdict, exception) = (.unknown, nil)
+      verdict = .unknown
+      exception = nil
       seen = host == nil ? "the host does not answer" : "\(rule.component) does not run"
       return
     }
     let result: (passes: Bool, seen: String) = rule.apply(to: host)
-    (verdict, seen) = (result.passes ? .pass : .fail, result.seen)
+    verdict = result.passes ? .pass : .fail
+    seen = result.seen
     exception = result.passes ? nil : rule.exception
   }
 }

@@ -22,7 +22,8 @@ struct CISRule: Sendable {
 
   /// In the order of their numbers.
   static let all: [Self] = {
-    var (rules, component): ([Self], String) = ([], "")
+    var rules: [Self] = []
+    var component: String = ""
     for line in String(decoding: PackageResources.cis_txt, as: UTF8.self).split(separator: "\n")
     where !line.hasPrefix("#") {
       if line.hasPrefix("  ") {
@@ -38,14 +39,16 @@ struct CISRule: Sendable {
   }()
 
   private init(_ columns: [String], of component: String) {
-    (self.component, number, description) = (component, columns[0], columns[1])
+    self.component = component
+    number = columns[0]
+    description = columns[1]
     subjects = columns[2].split(separator: " ").map(String.init)
     let words: [Substring] = columns[3].split(separator: " ").filter { $0 != "?" }
-    (passesUnset, test) = (columns[3].hasPrefix("?"), String(words[0]))
+    passesUnset = columns[3].hasPrefix("?")
+    test = String(words[0])
     operands = words.dropFirst().flatMap { $0.split(separator: ",") }.map(String.init)
-    let (section, names): (String, [Substring]) = (
-      Self.sections[component] ?? "", subjects[0].split(separator: "/")
-    )
+    let section: String = Self.sections[component] ?? ""
+    let names: [Substring] = subjects[0].split(separator: "/")
     fix =
       switch columns[4] {
       case "flags": "\(section).flags.\(names[0])"

@@ -7,7 +7,8 @@ enum ServerDown: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    let (binary, unit) = ("kube-apiserver", "kube-apiserver.service")
+    let binary = "kube-apiserver"
+    let unit = "kube-apiserver.service"
     let faults = host.serviceFaults(in: evidence.cluster) { $0 == binary }
     guard faults.isEmpty, let why = host.server.error else { return faults }
     var finding = Finding(

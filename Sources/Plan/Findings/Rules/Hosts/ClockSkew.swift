@@ -39,7 +39,8 @@ enum ClockSkew: Rule {
   /// With a wrong time, this machine rejects good certificates, and EKS rejects its tokens.
   static func ofOperator(in evidence: Evidence) -> (Finding, Evidence)? {
     guard let skew = commonSkew(in: evidence) else { return nil }
-    var (rest, errors): (Evidence, [String]) = (evidence, [])
+    var rest: Evidence = evidence
+    var errors: [String] = []
     func forget<Value>(_ answer: inout Response<Value>) {
       guard case .failed(let failure) = answer,
         failure.kind == .unreachable || failure.kind == .unauthenticated

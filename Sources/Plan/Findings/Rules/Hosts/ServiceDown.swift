@@ -8,7 +8,8 @@ enum ServiceDown: HostRule {
     -> [Finding]
   {
     // The kubelet comes after its runtime, and the network's daemons after their load balancer.
-    let (known, last) = (["etcd", "kube-apiserver"], ["kubelet", "flanneld", "kube-router"])
+    let known = ["etcd", "kube-apiserver"]
+    let last = ["kubelet", "flanneld", "kube-router"]
     return host.serviceFaults(in: evidence.cluster) { !(known + last).contains($0) }
       + host.serviceFaults(in: evidence.cluster, of: last.contains)
   }

@@ -7,10 +7,10 @@ extension HostEvidence {
   func serviceFaults(in cluster: ClusterSpec, of chosen: (String) -> Bool) -> [Finding] {
     cluster.services(on: spec).filter { chosen($0.binary) }.compactMap { service in
       guard let unit = sample?.units[service.unit] else { return nil }
-      let (binary, subject) = (service.binary, Subsystem.service(binary: service.binary, name))
-      let (logs, restart) = (
-        Remedies.log(of: service.unit, on: name), Remedies.restart(service.unit)
-      )
+      let binary = service.binary
+      let subject = Subsystem.service(binary: service.binary, name)
+      let logs = Remedies.log(of: service.unit, on: name)
+      let restart = Remedies.restart(service.unit)
       let repair = Remedies.up + ", which restores its files and starts it"
       switch (unit.state, unit.reply) {
       case (_, .starting): return nil

@@ -12,9 +12,8 @@ enum ServiceStarting: HostRule {
     let blocked: [Subsystem] = host.serviceFaults(in: evidence.cluster) { _ in true }
       .flatMap { $0.subject.dependents(in: evidence.cluster) }
     return evidence.cluster.services(on: host.spec).compactMap { service -> Finding? in
-      let (binary, isYoung): (String, Bool) = (
-        service.binary, sample.youngUnits.contains(service.unit)
-      )
+      let binary: String = service.binary
+      let isYoung: Bool = sample.youngUnits.contains(service.unit)
       let reply: HostSample.Reply? = sample.units[service.unit]?.reply
       guard reply == .starting || isYoung && isAwaited(binary, on: host, in: evidence),
         !blocked.contains(.service(binary: binary, host.name))

@@ -11,7 +11,8 @@ enum SandboxFails: HostRule {
   {
     let pods: [StuckPod] = (host.node?.stuckPods ?? []).filter(\.lacksSandbox)
     guard let pod = pods.first(where: \.isPlain) ?? pods.first else { return [] }
-    let (namespace, why): (String, String) = (pod.namespace, pod.message)
+    let namespace: String = pod.namespace
+    let why: String = pod.message
     // The pods of one application may ask for something impossible.
     let isNode: Bool =
       pod.isPlain || pods.contains { $0.namespace != namespace } || namespace == "kube-system"

@@ -14,7 +14,8 @@ enum TrafficFails: Rule {
     let policies: [String] = evidence.api.value?.closingPolicies ?? []
     let notes: [String] =
       policies.isEmpty ? [] : ["kube-system has the NetworkPolicy \(policies.brief)"]
-    var (ofTargets, ofSources): ([Finding], [Finding]) = ([], [])
+    var ofTargets: [Finding] = []
+    var ofSources: [Finding] = []
     for target in chosen.map(\.target).distinct {
       let same: [TrafficProbe] = chosen.filter { $0.target == target }
       let host: String? = same.first?.host

@@ -11,7 +11,8 @@ import Values
 /// The steps that store a chart's delete hooks, and that run them after it has left the spec.
 extension ObjectRun {
   func storeDeleteHooks(_ listed: [ObjectChange], of release: Release) async throws {
-    let (secret, path) = (DeleteHooks.secret(storing: release), DeleteHooks.path(for: release.spec))
+    let secret = DeleteHooks.secret(storing: release)
+    let path = DeleteHooks.path(for: release.spec)
     let pending = listed.map { ObjectComparison.Pending(object: secret, path: path, change: $0) }
     try await application(Prerequisites(changing: [])).apply(pending, api)
     _ = try await api.merge(ChartRecord.patch(storingDeleteHooks: release), into: ApplySet.path)

@@ -20,7 +20,8 @@ struct ComparisonReader: Sendable {
     lines: [Stage: [ObjectChange]], held: SkippedObjects, warnings: [String]
   ) {
     let found = try await comparison(of: wanted)
-    var (desired, ready): (DesiredObjects, Int) = (wanted, wanted.readyCharts)
+    var desired: DesiredObjects = wanted
+    var ready: Int = wanted.readyCharts
     try desired.holdRejected(in: found)
     // Templates choose API versions by the release, which earlier stages are about to change.
     if ready > 0, try await isOlder(than: desired.minor) { ready = 0 }
@@ -75,7 +76,8 @@ struct ComparisonReader: Sendable {
     let objects: [APIObject] = scope.compared.map(\.object)
     var served = try await api.resources(of: scope.apiVersions, kinds: scope.kinds, addedTo: known)
     served.expect(objects)
-    let (resources, isSupported) = (served, try await supportsDryRuns)
+    let resources = served
+    let isSupported = try await supportsDryRuns
     async let unwanted = members(scope, resources)
     // A large CustomResourceDefinition keeps an API server busy for a second.
     let results = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {

@@ -43,7 +43,9 @@ package struct ObjectReader: Sendable {
     absent: Set<String> = [],
     keepsOthers: Bool = false
   ) {
-    (self.cluster, self.manifests, self.clients) = (cluster, manifests, clients)
+    self.cluster = cluster
+    self.manifests = manifests
+    self.clients = clients
     self.charts = manifests == nil ? [] : charts
     spec = SpecObjects(
       cluster: cluster,
@@ -88,7 +90,9 @@ package struct ObjectReader: Sendable {
       guard try !spec.nodes.isEmpty || !wanted(hasForeignDNS: true).isEmpty else { return [:] }
       do {
         let found: Differences = try await differences(unless: known)
-        (releases, held, comparisonWarnings) = (found.releases, found.held, found.warnings)
+        releases = found.releases
+        held = found.held
+        comparisonWarnings = found.warnings
         return found.changes
       } catch let failure as Failure where failure.kind == .unreachable {
         // Earlier stages repair the API server, except that of EKS.

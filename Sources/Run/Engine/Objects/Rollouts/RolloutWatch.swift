@@ -25,7 +25,9 @@ struct RolloutWatch {
   var isEmpty: Bool { workloads.isEmpty }
 
   init(_ access: Access, _ objects: [APIObject], without nodes: Set<String>, _ loop: WorkloadWait) {
-    (self.access, skippedNodes, self.loop) = (access, nodes, loop)
+    self.access = access
+    skippedNodes = nodes
+    self.loop = loop
     secrets = objects.flatMap(\.secrets)
     workloads = objects.filter { object in
       guard let workload = Workload(object.content), workload.kind != .replicaSet else {
@@ -61,7 +63,8 @@ struct RolloutWatch {
 
   mutating func look() async throws -> WorkloadWait.PollResult {
     guard !workloads.isEmpty else { return WorkloadWait.PollResult(lags: []) }
-    let (workloads, nodes) = (workloads, skippedNodes.union(leavingNodes))
+    let workloads = workloads
+    let nodes = skippedNodes.union(leavingNodes)
     latest = try await withAPI { try await Rollouts(of: workloads, without: nodes, $0) }
     history.note(latest.pods + latest.networkPods, counts: latest.counts, at: Time.now)
     let causes: [String] =

@@ -14,7 +14,9 @@ struct WorkloadIdentity: Sendable {
     guard parts.count == 3,
       let kind = Workload.Kind.rolling.first(where: { "\($0.rawValue).apps" == parts[0] })
     else { return nil }
-    (self.kind, namespace, own) = (kind, parts[1], parts[2])
+    self.kind = kind
+    namespace = parts[1]
+    own = parts[2]
   }
 
   /// `NAMESPACE/NAME`, as `--tolerate` takes it.
