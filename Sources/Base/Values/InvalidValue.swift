@@ -5,10 +5,5 @@ package struct InvalidValue: Error, Sendable, Equatable, CustomStringConvertible
   package let kind: String
   package let text: String
 
-  package init(kind: String, text: String) {
-    self.kind = kind
-    self.text = text
-  }
-
   package var description: String { "'\(text)' is not a valid \(kind)" }
 }

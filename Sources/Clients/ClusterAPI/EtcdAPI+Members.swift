@@ -18,14 +18,7 @@ extension EtcdAPI {
     package var name: String
     package var peerURLs: [String]
     /// Whether the member is a learner, which receives all entries but cannot vote.
-    package var isLearner: Bool
-
-    package init(id: String, name: String, peerURLs: [String], isLearner: Bool = false) {
-      self.id = id
-      self.name = name
-      self.peerURLs = peerURLs
-      self.isLearner = isLearner
-    }
+    package var isLearner: Bool = false
   }
 
   /// Returns all members.

@@ -12,14 +12,6 @@ package struct Issuance: Sendable {
   /// Returns random bytes for serial numbers; keys always use the system's generator.
   package var random: @Sendable (Int) -> [UInt8]
 
-  package init(
-    now: @escaping @Sendable () -> Date,
-    random: @escaping @Sendable (Int) -> [UInt8]
-  ) {
-    self.now = now
-    self.random = random
-  }
-
   package static let system = Issuance(
     now: { Date() },
     random: { count in

@@ -7,28 +7,12 @@ package struct LeafRequest: Sendable, Equatable {
   package var authority: AuthorityName
   package var subject: LeafSubject
   /// Subject alternative names without duplicates, in order; empty for a pure client.
-  package var names: [SubjectName]
+  package var names: [SubjectName] = []
   package var usages: Set<LeafUsage>
   /// Whether a certificate with new names keeps the previous names too, until it is renewed.
   ///
   /// Workers use the previous endpoint until `up` has changed them, after the API servers.
-  package var keepsNames: Bool
-
-  package init(
-    name: LeafName,
-    authority: AuthorityName,
-    subject: LeafSubject,
-    names: [SubjectName] = [],
-    usages: Set<LeafUsage>,
-    keepsNames: Bool = false
-  ) {
-    self.keepsNames = keepsNames
-    self.name = name
-    self.authority = authority
-    self.subject = subject
-    self.names = names
-    self.usages = usages
-  }
+  package var keepsNames: Bool = false
 }
 
 /// The subject of a certificate, which Kubernetes reads as a user (common name) with groups.

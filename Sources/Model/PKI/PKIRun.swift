@@ -23,12 +23,6 @@ struct PKIRun {
   var warnings: [String] = []
   var expired: Set<LeafName> = []
 
-  init(cluster: ClusterSpec, files: PKIFiles, issuance: Issuance) {
-    self.cluster = cluster
-    self.files = files
-    self.issuance = issuance
-  }
-
   var reading: PKIParser { PKIParser(files: files) }
 
   mutating func complete() async throws -> PKIOutcome {

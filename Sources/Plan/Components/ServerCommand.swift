@@ -12,18 +12,6 @@ package struct ServerCommand: Sendable, Equatable {
   /// The content of the configuration file of the kubelet or of kube-proxy.
   package var configuration: String?
 
-  package init(
-    component: KubernetesComponent,
-    file: String,
-    arguments: [String],
-    configuration: String? = nil
-  ) {
-    self.component = component
-    self.file = file
-    self.arguments = arguments
-    self.configuration = configuration
-  }
-
   /// The server commands of a host with these resources.
   package static func all(in resources: [StagedResource]) -> [Self] {
     var texts: [String: String] = [:]

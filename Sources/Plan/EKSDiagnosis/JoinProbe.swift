@@ -25,7 +25,7 @@ package struct JoinProbe: Sendable, Equatable {
   package var usesSystemsManager: Bool
   /// The name that the kubelet should register.
   package var nodeName: String
-  package var kubeletUnit: String
+  package var kubeletUnit: String = "kubelet.service"
   /// Such as `containerd.service`.
   package var runtimeUnit: String
   package var cniDirectory: String
@@ -39,7 +39,6 @@ package struct JoinProbe: Sendable, Equatable {
     credentialService: String? = nil,
     usesSystemsManager: Bool = false,
     nodeName: String,
-    kubeletUnit: String = "kubelet.service",
     runtimeUnit: String,
     cniDirectory: String = "/etc/cni/net.d"
   ) {
@@ -51,7 +50,6 @@ package struct JoinProbe: Sendable, Equatable {
     self.credentialService = credentialService
     self.usesSystemsManager = usesSystemsManager
     self.nodeName = nodeName
-    self.kubeletUnit = kubeletUnit
     self.runtimeUnit = runtimeUnit
     self.cniDirectory = cniDirectory
   }

@@ -10,13 +10,6 @@ package struct HostFault: Sendable, Equatable {
   package let parts: [String]
   /// Whether the part is still starting: it does not work yet, but nothing shows that it is broken.
   package var isPassing: Bool = false
-
-  package init(rule: String, what: String, part: String, parts: [String]) {
-    self.rule = rule
-    self.what = what
-    self.part = part
-    self.parts = parts
-  }
 }
 
 extension Evidence {

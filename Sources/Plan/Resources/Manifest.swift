@@ -9,11 +9,6 @@ package struct Manifest: Sendable, Equatable {
   /// In the order of installation.
   package var entries: [ManifestEntry]
 
-  package init(cluster: String, entries: [ManifestEntry]) {
-    self.cluster = cluster
-    self.entries = entries
-  }
-
   /// Returns the first line: the format, its version and the name of the cluster.
   package static func header(cluster: String) -> String { "\(format) \(Token.encode(cluster))" }
 

@@ -2,7 +2,8 @@
 
 import Synchronization
 import Testing
-import Values
+
+@testable import Values
 
 @Suite struct ConcurrentMapTests {
   @Test(arguments: [0, 1, 2, 1000])

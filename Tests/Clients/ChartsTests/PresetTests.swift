@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Manifests
-import Spec
 import Testing
 import Values
 
 @testable import Charts
 @testable import Releases
+@testable import Spec
 
 struct PresetTests {
   private static func cluster(_ cni: CNIType, workers: UInt32 = 2) -> ClusterSpec {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import ClusterAPI
 
 /// The paths of etcd's JSON gateway in different versions.
 @Suite(.needsPackages) struct EtcdAPITests {

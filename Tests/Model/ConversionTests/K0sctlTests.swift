@@ -1,9 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Conversion
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 extension Conversion {
   var errors: [String] {

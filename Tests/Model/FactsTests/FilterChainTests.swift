@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
 import Testing
 import Values
+
+@testable import Facts
 
 @Suite struct FilterChainTests {
   private static func chain(_ rules: String...) -> FilterChain {

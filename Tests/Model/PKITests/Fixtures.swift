@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import PKI
 import Platform
 import Spec
 import Subprocess
 import TestSupport
 import Testing
 import Values
+
+@testable import PKI
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

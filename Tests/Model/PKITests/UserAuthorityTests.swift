@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import PKI
 import Spec
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import PKI
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

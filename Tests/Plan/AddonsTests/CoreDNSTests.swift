@@ -2,11 +2,11 @@
 
 import Catalog
 import Manifests
-import Spec
 import Testing
 import Values
 
 @testable import Addons
+@testable import Spec
 
 @Suite struct CoreDNSTests {
   private func cluster(

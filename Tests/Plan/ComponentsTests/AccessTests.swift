@@ -2,12 +2,13 @@
 
 import Catalog
 import Components
-import Facts
 import PKI
 import Resources
-import Spec
 import Testing
 import Values
+
+@testable import Facts
+@testable import Spec
 
 /// OIDC, the signer of requests, and the virtual IP.
 @Suite struct AccessTests {

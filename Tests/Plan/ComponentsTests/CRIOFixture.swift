@@ -4,8 +4,9 @@ import Catalog
 import Components
 import Facts
 import Resources
-import Spec
 import Values
+
+@testable import Spec
 
 extension Fixture {
   static let key = """

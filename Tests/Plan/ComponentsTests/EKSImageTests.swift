@@ -4,9 +4,10 @@ import Catalog
 import Components
 import Facts
 import Resources
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 /// EKS workers get what AWS's own image has.
 @Suite struct EKSImageTests {

@@ -4,9 +4,10 @@ import Catalog
 import Components
 import Facts
 import Resources
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 @Suite struct EKSTests {
   private static func text(_ path: String, _ fixture: Fixture) throws -> String {

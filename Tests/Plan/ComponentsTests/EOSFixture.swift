@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Facts
 import Resources
 import Spec
 import Values
+
+@testable import Facts
 
 extension Fixture {
   /// Three switches as in a leaf-spine fabric: 32-bit userlands, Docker, and a root file system in memory.

@@ -3,9 +3,10 @@
 import Components
 import PKI
 import Resources
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 /// The members of etcd that API servers use.
 @Suite struct EtcdServersTests {

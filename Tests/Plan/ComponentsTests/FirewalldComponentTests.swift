@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Facts
 import Resources
 import Spec
 import Testing
 import Values
+
+@testable import Facts
 
 /// The rules in firewalld, by its version and backend.
 @Suite struct FirewalldComponentTests {

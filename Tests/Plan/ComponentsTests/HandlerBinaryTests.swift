@@ -2,12 +2,12 @@
 
 import Facts
 import Resources
-import Spec
 import TOMLKit
 import Testing
 import Values
 
 @testable import Components
+@testable import Spec
 
 /// Where the programs of handlers come from, and how runtimes call them.
 @Suite struct HandlerBinaryTests {

@@ -3,12 +3,12 @@
 import Catalog
 import Facts
 import Resources
-import Spec
 import TOMLKit
 import Testing
 import Values
 
 @testable import Components
+@testable import Spec
 
 @Suite struct HandlerTests {
   private static func runtimes(_ handlers: [HandlerSpec]) throws -> TOMLTable {

@@ -5,9 +5,10 @@ import Components
 import Facts
 import PKI
 import Resources
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 extension Fixture {
   /// A machine outside AWS that joins EKS, by the name of rack-1.

@@ -2,13 +2,13 @@
 
 import Facts
 import Resources
-import Spec
 import TestSupport
 import TestTraits
 import Testing
 import Values
 
 @testable import Components
+@testable import Spec
 
 /// The files of a switch whose systemd is older than 219.
 struct OldSystemdTests {

@@ -1,13 +1,14 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Facts
 import Resources
 import Spec
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import Facts
 
 /// Who reaches etcd and the kubelet of a host with a firewall, with the real iptables and real
 /// connections between two network namespaces.

@@ -3,9 +3,10 @@
 import Components
 import Facts
 import Resources
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 struct PresetHostTests {
   @Test(arguments: [CNIType.cilium, .calico])

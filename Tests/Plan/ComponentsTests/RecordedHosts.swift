@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
-import Spec
 import Values
+
+@testable import Spec
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

@@ -3,12 +3,12 @@
 import Catalog
 import Facts
 import Resources
-import Spec
 import TOMLKit
 import Testing
 import Values
 
 @testable import Components
+@testable import Spec
 
 /// The spec's registries in the forms that runtimes and the kubelet read.
 @Suite struct RegistryTests {

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Facts
 import Resources
 import Spec
 import Testing
 import Values
+
+@testable import Facts
 
 /// A switch keeps memory and flash for its own job.
 @Suite struct SwitchLimitTests {

@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Resources
-import Spec
 import TestSupport
 import TestTraits
 import Testing
 import Values
 
 @testable import Components
+@testable import Spec
 
 /// User data of EC2 instances, and what they do at boot.
 @Suite(.needsRoot) struct UserDataTests {

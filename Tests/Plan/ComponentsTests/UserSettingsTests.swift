@@ -3,11 +3,11 @@
 import Catalog
 import Facts
 import Resources
-import Spec
 import Testing
 import Values
 
 @testable import Components
+@testable import Spec
 
 /// What the flags, fields and gates of a spec do to the files of hosts.
 struct UserSettingsTests {

@@ -3,11 +3,11 @@
 import Components
 import Facts
 import Resources
-import Spec
 import Testing
 import Values
 
 @testable import Planner
+@testable import Spec
 
 /// The first `up` after `adopt`, when hosts have no manifest.
 @Suite struct AdoptedHostTests {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Facts
 import Planner
 import Resources
 import Spec
 import Testing
 import Values
+
+@testable import Facts
 
 @Suite struct DiscardedSettingTests {
   private static func file(_ path: String, _ text: String = "ours") -> Resource {

@@ -3,9 +3,10 @@
 import Components
 import Facts
 import Planner
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 private let key: String = "kubernetes.io/cluster/prod"
 

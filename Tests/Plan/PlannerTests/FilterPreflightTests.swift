@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
 import Planner
 import Spec
 import Testing
 import Values
+
+@testable import Facts
 
 /// Errors for firewalls that Kubewright cannot configure.
 @Suite struct FilterPreflightTests {

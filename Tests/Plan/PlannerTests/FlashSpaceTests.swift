@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Facts
 import Resources
 import Testing
 import Values
 
+@testable import Facts
 @testable import Planner
 
 @Suite struct FlashSpaceTests {

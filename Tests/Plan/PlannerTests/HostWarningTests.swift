@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
 import Planner
 import Spec
 import Testing
 import Values
+
+@testable import Facts
 
 @Suite struct HostWarningTests {
   /// Returns the warnings for workers with these addresses, such as `10.0.0.1/24`.

@@ -2,11 +2,11 @@
 
 import Facts
 import Resources
-import Spec
 import Testing
 import Values
 
 @testable import Planner
+@testable import Spec
 
 /// Which machines a command accepts as the hosts of the spec.
 @Suite struct IdentityTests {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Planner
 import Resources
 import Testing
 import Values
+
+@testable import Planner
 
 @Suite struct PlanOverviewTests {
   private func change(_ action: Change.Action, _ id: String) throws -> Change {

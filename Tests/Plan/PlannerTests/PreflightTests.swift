@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
 import Planner
 import Spec
 import Testing
 import Values
+
+@testable import Facts
 
 @Suite struct PreflightTests {
   /// A change that makes a valid host invalid, and the message that it must cause.

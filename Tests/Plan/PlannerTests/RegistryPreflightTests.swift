@@ -2,9 +2,10 @@
 
 import Facts
 import Planner
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 /// Runtimes that do not support the settings of the spec's registries.
 @Suite struct RegistryPreflightTests {

@@ -3,11 +3,11 @@
 import Components
 import Facts
 import Resources
-import Spec
 import Testing
 import Values
 
 @testable import Planner
+@testable import Spec
 
 /// The steps of `reset`.
 @Suite struct RemovalTests {

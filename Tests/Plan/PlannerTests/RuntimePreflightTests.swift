@@ -2,9 +2,10 @@
 
 import Facts
 import Planner
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 /// Errors of hosts that do not meet the needs of their runtime or handlers.
 @Suite struct RuntimePreflightTests {

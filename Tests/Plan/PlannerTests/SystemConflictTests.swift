@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 /// Settings for all programs of a host.
 extension HostConflictTests {

@@ -2,9 +2,10 @@
 
 import Components
 import Planner
-import Spec
 import Testing
 import Values
+
+@testable import Spec
 
 @Suite("The way to another release") struct UpgradeRouteTests {
   private static func release(_ text: String) -> KubernetesVersion {

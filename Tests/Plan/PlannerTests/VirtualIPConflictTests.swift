@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
 import Planner
 import Spec
 import Testing
 import Values
+
+@testable import Facts
 
 /// A control plane at 192.0.2.2/24, and a worker at 192.0.2.1.
 @Suite struct VirtualIPConflictTests {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import Facts
 
 /// The probe of packet filters, with stand-ins for iptables, nft, firewall-cmd and busctl.
 @Suite(.needsRoot) struct FilterProbeTests {

@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import Facts
 
 @Suite(.needsRoot) struct ProbeTests {
   @Test("the probe works in every shell", arguments: Userland.allCases)

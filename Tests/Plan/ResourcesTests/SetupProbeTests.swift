@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import Facts
 
 /// What the probe finds of other software.
 @Suite(.needsRoot) struct SetupProbeTests {

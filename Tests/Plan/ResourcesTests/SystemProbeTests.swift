@@ -1,10 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import Facts
 
 /// What the probe finds of settings for all programs of a host.
 @Suite(.needsRoot) struct SystemProbeTests {

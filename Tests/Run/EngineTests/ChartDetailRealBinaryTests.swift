@@ -5,10 +5,11 @@ import ClusterAPI
 import Manifests
 import Planner
 import Releases
-import Spec
 import TestSupport
 import Testing
 import Values
+
+@testable import Spec
 
 extension ChartRealBinaryTests {
   @Test func hooksFieldsAndHandoversAreSafe() async throws {

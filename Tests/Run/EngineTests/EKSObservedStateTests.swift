@@ -3,7 +3,6 @@
 import Artifacts
 import Components
 import Facts
-import Spec
 import TestSupport
 import TestTraits
 import Testing
@@ -11,6 +10,7 @@ import Values
 
 @testable import Engine
 @testable import Resources
+@testable import Spec
 
 /// Checks of EKS workers during an observed state.
 @Suite(.needsLinux, .needsPackages) struct EKSObservedStateTests {

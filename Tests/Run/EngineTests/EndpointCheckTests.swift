@@ -2,7 +2,6 @@
 
 import Facts
 import PKI
-import Spec
 import TestSupport
 import TestTraits
 import Testing
@@ -10,6 +9,7 @@ import Transport
 import Values
 
 @testable import Engine
+@testable import Spec
 
 /// Checks of the endpoint from a node.
 @Suite(.needsPackages) struct EndpointCheckTests {

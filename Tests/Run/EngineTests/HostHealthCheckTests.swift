@@ -2,7 +2,6 @@
 
 import Artifacts
 import ClusterAPI
-import Findings
 import PKI
 import Planner
 import Synchronization
@@ -11,6 +10,7 @@ import Testing
 import Values
 
 @testable import Engine
+@testable import Findings
 
 /// Whether the next host may follow the host `a`.
 @Suite struct HostHealthCheckTests {

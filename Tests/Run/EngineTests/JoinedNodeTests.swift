@@ -2,7 +2,6 @@
 
 import Components
 import Resources
-import Spec
 import TestSupport
 import Testing
 import Values
@@ -10,6 +9,7 @@ import Values
 @testable import Engine
 @testable import Objects
 @testable import Planner
+@testable import Spec
 
 @Suite("Changes that would make a running worker of EKS another node") struct JoinedNodeTests {
   private static let kubeconfig = "/etc/kubernetes/kubelet.conf"

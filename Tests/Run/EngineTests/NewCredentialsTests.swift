@@ -2,7 +2,6 @@
 
 import Planner
 import Resources
-import Spec
 import TestSupport
 import TestTraits
 import Testing
@@ -10,6 +9,7 @@ import Transport
 import Values
 
 @testable import Engine
+@testable import Spec
 
 /// Hybrid nodes whose kubelets use new AWS credentials only minutes later.
 @Suite(.needsPackages) struct NewCredentialsTests {

@@ -1,12 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
-import Components
 import Engine
 import Platform
 import Spec
 import Testing
 import Values
+
+@testable import Components
 
 private let directory = getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) } ?? ""
 

@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
-import Components
 import Engine
 import TestSupport
 import Testing
 import Values
+
+@testable import Components
 
 /// Programs that say which of their flags they refuse; `NewReleaseRealBinaryTests` has real ones.
 @Suite struct NewReleaseTests {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
-import Spec
 import Testing
 import Values
 
 @testable import Engine
+@testable import Spec
 
 /// Kubelets that were adopted, or whose machines were replaced.
 struct PreviousKubeletTests {

@@ -2,11 +2,12 @@
 
 import Components
 import Engine
-import Spec
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import Spec
 
 /// Certificate authorities and passwords in files beside the spec.
 @Suite(.needsPackages) struct RegistryFilesTests {

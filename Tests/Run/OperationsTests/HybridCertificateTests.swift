@@ -1,12 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Spec
 import TestSupport
 import TestTraits
 import Testing
 import Values
 
 @testable import Operations
+@testable import Spec
 
 #if canImport(FoundationEssentials)
 import FoundationEssentials

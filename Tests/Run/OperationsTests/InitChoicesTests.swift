@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
-import Facts
 import Spec
 import Testing
 import Values
 
+@testable import Facts
 @testable import Operations
 
 /// What `init` decides from the reports of hosts.

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
-import Spec
 import Testing
 import Values
 
+@testable import Spec
 @testable import Verify
 
 @Suite struct HandlerCheckTests {

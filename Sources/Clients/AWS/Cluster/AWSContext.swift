@@ -10,20 +10,14 @@ package struct AWSContext: Sendable {
     package var region: String?
     /// Nil for AWS_PROFILE or `default`.
     package var profile: String?
-    package var metadata: InstanceMetadata.Options
+    package var metadata: InstanceMetadata.Options = .init()
     package var retry: RetryPolicy
     /// The Unix socket that gets all requests, whatever their endpoint is; nil for the network.
     package var socket: String?
 
-    package init(
-      region: String? = nil,
-      profile: String? = nil,
-      metadata: InstanceMetadata.Options = .init(),
-      retry: RetryPolicy = .init()
-    ) {
+    package init(region: String? = nil, profile: String? = nil, retry: RetryPolicy = .init()) {
       self.region = region
       self.profile = profile
-      self.metadata = metadata
       self.retry = retry
     }
   }

@@ -11,14 +11,9 @@ package actor InstanceMetadata {
   /// The options of the client.
   package struct Options: Sendable, Equatable {
     /// Whether to use version 1, which has no tokens.
-    package var allowsVersion1: Bool
+    package var allowsVersion1: Bool = true
     /// How long to wait until the service answers.
-    package var totalTimeout: Duration
-
-    package init(allowsVersion1: Bool = true, totalTimeout: Duration = .seconds(30)) {
-      self.allowsVersion1 = allowsVersion1
-      self.totalTimeout = totalTimeout
-    }
+    package var totalTimeout: Duration = .seconds(30)
   }
 
   private enum Session {

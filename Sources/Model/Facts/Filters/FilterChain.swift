@@ -12,26 +12,12 @@ package struct FilterChain: Sendable, Hashable, Codable {
   }
 
   /// `inet`, `ip` or `ip6`.
-  package var family: String
-  package var table: String
+  package var family: String = "inet"
+  package var table: String = "filter"
   package var name: String
   package var hook: Hook
   /// The rules in nft's syntax, without counters.
-  package var rules: [String]
-
-  package init(
-    family: String = "inet",
-    table: String = "filter",
-    name: String,
-    hook: Hook,
-    rules: [String] = []
-  ) {
-    self.family = family
-    self.table = table
-    self.name = name
-    self.hook = hook
-    self.rules = rules
-  }
+  package var rules: [String] = []
 
   /// The chain's name for nft, such as `inet filter input`.
   package var place: String { "\(family) \(table) \(name)" }

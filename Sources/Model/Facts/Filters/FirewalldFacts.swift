@@ -10,12 +10,7 @@ package struct FirewalldFacts: Sendable, Hashable, Codable {
   /// Such as `0.6.3`; empty if it is unknown.
   package var version: String
   /// Whether its backend is iptables (CentOS 7) instead of nftables.
-  package var usesIPTables: Bool
-
-  package init(version: String, usesIPTables: Bool = false) {
-    self.version = version
-    self.usesIPTables = usesIPTables
-  }
+  package var usesIPTables: Bool = false
 
   /// The first two numbers of the version; missing ones are 0.
   package var release: (major: Int, minor: Int) {

@@ -22,12 +22,6 @@ package struct FlashFacts: Sendable, Hashable, Codable {
   /// Whether rc.eos exits before the lines at its end; nil if it does not.
   package var hookExits: Bool?
 
-  package init(fileSystem: String, freeMiB: Int, group: Int? = nil) {
-    self.fileSystem = fileSystem
-    self.freeMiB = freeMiB
-    self.group = group
-  }
-
   /// `fuseblk` is the name of exFAT and NTFS with FUSE.
   private static let withoutOwners: Set<String> = ["exfat", "fuseblk", "msdos", "vfat"]
 

@@ -50,7 +50,7 @@ package struct HostFacts: Sendable, Equatable, Codable {
   /// TCP ports in use, with the process name if it is known.
   package var listening: [ListeningPort]
   /// The host's clock minus the operator's, in seconds.
-  package var clockSkewSeconds: Int
+  package var clockSkewSeconds: Int = 0
   package var machineID: String
   /// The systemd unit of the active time service.
   package var timeService: String?
@@ -81,7 +81,7 @@ package struct HostFacts: Sendable, Equatable, Codable {
   /// The version of the operators' shared state that the host has; nil if it has none.
   package var sharedState: Int?
   /// Paths of another cluster's files: of kubeadm, k0s, k3s or another Kubewright.
-  package var foreign: [String]
+  package var foreign: [String] = []
   /// The CPU's extension for virtual machines, `vmx` or `svm`; nil if it has none.
   package var virtualization: String?
   /// Whether the kernel has 64 bits; the userland may have 32.
@@ -94,7 +94,7 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var isInVRF: Bool?
   /// Modes of kube-proxy that the kernel does not support, and the modules that it lacks among
   /// `br_netfilter`, `ip_set` and `wireguard`.
-  package var lacksForProxy: [String]
+  package var lacksForProxy: [String] = []
   /// The cgroup driver of a Docker whose configuration file is not Kubewright's.
   package var foreignDockerDriver: String?
   /// The host's EC2 identity; nil if the host is not an instance or was not queried.
@@ -167,37 +167,24 @@ package struct HostFacts: Sendable, Equatable, Codable {
     paths: [String] = [],
     addresses: [IPAddress] = [],
     hasDefaultRoute: Bool = true,
-    hasNameServer: Bool? = nil,
     memoryMiB: Int = 4096,
     cpus: Int = 2,
     freeMiB: Int = 20480,
     swaps: [String] = [],
     listening: [ListeningPort] = [],
-    clockSkewSeconds: Int = 0,
     machineID: String = "",
     timeService: String? = nil,
-    idleTimeService: String? = nil,
     filtersInput: Bool = false,
     containerdVersion: String? = nil,
     manifestCluster: String? = nil,
-    foreign: [String] = [],
     virtualization: String? = nil,
     kernelIs64Bit: Bool = true,
     rootFileSystem: String = "ext4",
     flash: FlashFacts? = nil,
-    lacksForProxy: [String] = [],
-    foreignDockerDriver: String? = nil,
     instance: InstanceIdentity? = nil,
     firewalld: FirewalldFacts? = nil,
     filterChains: [FilterChain]? = nil,
-    withoutFileTypes: [String]? = nil,
-    staticPods: [String]? = nil,
-    etcdData: String? = nil,
-    kubeletDriver: String? = nil,
-    smallMTUs: [String: Int]? = nil,
-    readOnlyFolders: [String]? = nil,
-    hostsTemplate: String? = nil,
-    hiddenAddresses: [IPAddress]? = nil
+    readOnlyFolders: [String]? = nil
   ) {
     self.hostname = hostname
     self.osID = osID
@@ -213,37 +200,24 @@ package struct HostFacts: Sendable, Equatable, Codable {
     self.paths = paths
     self.addresses = addresses
     self.hasDefaultRoute = hasDefaultRoute
-    self.hasNameServer = hasNameServer
     self.memoryMiB = memoryMiB
     self.cpus = cpus
     self.freeMiB = freeMiB
     self.swaps = swaps
     self.listening = listening
-    self.clockSkewSeconds = clockSkewSeconds
     self.machineID = machineID
     self.timeService = timeService
-    self.idleTimeService = idleTimeService
     self.filtersInput = filtersInput
     self.containerdVersion = containerdVersion
     self.manifestCluster = manifestCluster
-    self.foreign = foreign
     self.virtualization = virtualization
     self.kernelIs64Bit = kernelIs64Bit
     self.rootFileSystem = rootFileSystem
     self.flash = flash
-    self.lacksForProxy = lacksForProxy
-    self.foreignDockerDriver = foreignDockerDriver
     self.instance = instance
     self.firewalld = firewalld
     self.filterChains = filterChains
-    self.withoutFileTypes = withoutFileTypes
-    self.staticPods = staticPods
-    self.etcdData = etcdData
-    self.kubeletDriver = kubeletDriver
-    self.smallMTUs = smallMTUs
     self.readOnlyFolders = readOnlyFolders
-    self.hostsTemplate = hostsTemplate
-    self.hiddenAddresses = hiddenAddresses
   }
 }
 

@@ -10,12 +10,6 @@ package struct HostSetup: Sendable, Equatable, Codable {
     /// The value without whitespace and quotes.
     package var value: String
     package var file: String
-
-    package init(key: String, value: String, file: String) {
-      self.key = key
-      self.value = value
-      self.file = file
-    }
   }
 
   /// The host's addresses, and its routes until Kubewright has changed the host.

@@ -11,10 +11,6 @@ package struct KeepalivedFacts: Sendable, Equatable, Codable {
   /// Its virtual router IDs.
   package var routerIDs: [Int] = []
 
-  package init(virtualIP: IPAddress? = nil) {
-    self.virtualIP = virtualIP
-  }
-
   /// Reads a line of keepalived.sh, and ignores other lines.
   mutating func read(_ key: String, _ value: String) {
     switch key {

@@ -10,10 +10,9 @@ package struct ProbeResult: Sendable, Equatable {
   /// Why the query for the host's instance identity failed, if it did.
   package var instanceProblem: String?
 
-  package init(facts: HostFacts, manifest: String, instanceProblem: String? = nil) {
+  package init(facts: HostFacts, manifest: String) {
     self.facts = facts
     self.manifest = manifest
-    self.instanceProblem = instanceProblem
   }
 }
 

@@ -5,9 +5,9 @@ package import Values
 
 /// An OpenID Connect provider whose ID tokens the API servers accept.
 package struct OIDCSpec: Sendable, Equatable {
-  package var issuerURL: String
+  package var issuerURL: String = ""
   /// The audience of the tokens.
-  package var clientID: String
+  package var clientID: String = ""
   /// The CAs of the issuer's certificate; nil: the CAs that the hosts trust.
   package var caFile: String?
   package var usernameClaim = "sub"
@@ -18,11 +18,6 @@ package struct OIDCSpec: Sendable, Equatable {
   package var groupsPrefix = "oidc:"
   /// Claims that a token must have, with their values.
   package var requiredClaims: [String: String] = [:]
-
-  package init(issuerURL: String = "", clientID: String = "") {
-    self.issuerURL = issuerURL
-    self.clientID = clientID
-  }
 }
 
 /// The holder of the cluster CA's key that signs approved certificate signing requests.

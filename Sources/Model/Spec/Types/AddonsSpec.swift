@@ -26,9 +26,7 @@ package struct AddonsSpec: Sendable, Equatable {
 }
 
 package struct LoadBalancerSpec: Sendable, Equatable {
-  package var addresses: [ClosedRange<IPAddress>]
-
-  package init(addresses: [ClosedRange<IPAddress>] = []) { self.addresses = addresses }
+  package var addresses: [ClosedRange<IPAddress>] = []
 
   /// Parses `FIRST-LAST`, a network, or one address.
   package static func range(_ text: String) -> ClosedRange<IPAddress>? {
@@ -98,24 +96,14 @@ package enum DNSType: String, Sendable, CaseIterable, Codable {
 }
 
 package struct StubDomain: Sendable, Equatable {
-  package var domain: String
-  package var servers: [DNSServer]
-
-  package init(domain: String = "", servers: [DNSServer] = []) {
-    self.domain = domain
-    self.servers = servers
-  }
+  package var domain: String = ""
+  package var servers: [DNSServer] = []
 }
 
 /// A name server: `192.0.2.53`, `192.0.2.53:5353`.
 package struct DNSServer: Sendable, Hashable, CustomStringConvertible {
   package var address: IPAddress
-  package var port: Int
-
-  package init(address: IPAddress, port: Int = 53) {
-    self.address = address
-    self.port = port
-  }
+  package var port: Int = 53
 
   package var description: String { port == 53 ? "\(address)" : "\(address.host):\(port)" }
 }

@@ -65,17 +65,11 @@ package struct ChartSpec: Sendable, Equatable {
 
   /// Fields of a chart's objects that keep their live values.
   package struct IgnoredFields: Sendable, Equatable {
-    package var kind: String
+    package var kind: String = ""
     /// nil for all objects of the kind.
     package var name: String?
     /// JSON pointers, in which `*` stands for each item of a list.
-    package var paths: [String]
-
-    package init(kind: String = "", name: String? = nil, paths: [String] = []) {
-      self.kind = kind
-      self.name = name
-      self.paths = paths
-    }
+    package var paths: [String] = []
   }
 
   /// The tool that applies a chart.

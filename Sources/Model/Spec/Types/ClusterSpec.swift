@@ -8,7 +8,7 @@ package import Values
 package struct ClusterSpec: Sendable, Equatable {
   package var name: String
   package var kubernetes: KubernetesSpec
-  package var upgrade: UpgradeSpec
+  package var upgrade: UpgradeSpec = UpgradeSpec()
   package var controlPlane: ControlPlaneSpec
   package var network: NetworkSpec
   package var pki: PKISpec
@@ -19,7 +19,7 @@ package struct ClusterSpec: Sendable, Equatable {
   package var registries: [RegistrySpec]
   package var addons: AddonsSpec
   /// Objects to apply, in this order.
-  package var manifests: [ManifestSource]
+  package var manifests: [ManifestSource] = []
   /// The chart entries as written; `allCharts` has the charts to install.
   package var charts: [ChartSpec] = []
   /// False for an operation that must work without any chart, including preset charts.
@@ -34,7 +34,6 @@ package struct ClusterSpec: Sendable, Equatable {
   package init(
     name: String,
     kubernetes: KubernetesSpec,
-    upgrade: UpgradeSpec = UpgradeSpec(),
     controlPlane: ControlPlaneSpec,
     network: NetworkSpec = NetworkSpec(),
     pki: PKISpec = PKISpec(),
@@ -44,12 +43,10 @@ package struct ClusterSpec: Sendable, Equatable {
     artifacts: ArtifactsSpec = ArtifactsSpec(),
     registries: [RegistrySpec] = [],
     addons: AddonsSpec = AddonsSpec(),
-    manifests: [ManifestSource] = [],
     hosts: [HostSpec]
   ) {
     self.name = name
     self.kubernetes = kubernetes
-    self.upgrade = upgrade
     self.controlPlane = controlPlane
     self.network = network
     self.pki = pki
@@ -59,7 +56,6 @@ package struct ClusterSpec: Sendable, Equatable {
     self.artifacts = artifacts
     self.registries = registries
     self.addons = addons
-    self.manifests = manifests
     self.hosts = hosts
   }
 
@@ -155,9 +151,7 @@ package struct ControlPlaneSpec: Sendable, Equatable {
     extraSANs: [String] = [],
     admissionPlugins: [String] = [],
     disabledAdmissionPlugins: [String] = [],
-    podSecurity: PodSecurity? = nil,
-    staticPodPath: String? = nil,
-    tokenIssuer: String? = nil
+    podSecurity: PodSecurity? = nil
   ) {
     self.endpoint = endpoint
     self.eks = eks
@@ -165,8 +159,6 @@ package struct ControlPlaneSpec: Sendable, Equatable {
     self.admissionPlugins = admissionPlugins
     self.disabledAdmissionPlugins = disabledAdmissionPlugins
     self.podSecurity = podSecurity
-    self.staticPodPath = staticPodPath
-    self.tokenIssuer = tokenIssuer
   }
 
   /// The current and previous token issuers, as the file lists them.
@@ -275,31 +267,20 @@ package struct AuditSpec: Sendable, Equatable {
 package struct EtcdSpec: Sendable, Equatable {
   /// nil: the default of the Kubernetes minor.
   package var version: KubernetesVersion?
-  package var snapshots: SnapshotSpec
+  package var snapshots: SnapshotSpec = SnapshotSpec()
   package var flags: FlagValues = [:]
-
-  package init(version: KubernetesVersion? = nil, snapshots: SnapshotSpec = SnapshotSpec()) {
-    self.version = version
-    self.snapshots = snapshots
-  }
 }
 
 /// The snapshots that each member of etcd makes by itself.
 package struct SnapshotSpec: Sendable, Equatable {
   /// The interval between snapshots, in hours.
-  package var hours: Int
+  package var hours: Int = 12
   /// The number of snapshots to keep; with 0, only upgrades take a snapshot.
-  package var keep: Int
+  package var keep: Int = 14
   /// A shell command that copies the snapshot `$1`.
   package var copy: String?
   /// Whether `copy` also runs for the shared state.
   package var copiesState: Bool = false
-
-  package init(hours: Int = 12, keep: Int = 14, copy: String? = nil) {
-    self.hours = hours
-    self.keep = keep
-    self.copy = copy
-  }
 }
 
 /// The sources of binaries, in the order in which they are tried.

@@ -23,8 +23,8 @@ package struct EKSSpec: Sendable, Equatable {
   /// The maximum number of pods on a node; nil: the number of pod addresses of the instance type.
   package var maxPods: Int?
   /// How the VPC CNI assigns addresses, which determines how many pods a node can have.
-  package var podAddresses: PodAddresses
-  package var instanceMetadata: MetadataVersions
+  package var podAddresses: PodAddresses = .secondary
+  package var instanceMetadata: MetadataVersions = .any
   /// URLs of AWS services to use instead of the region's own (private endpoints, tests).
   package var endpoints: ServiceEndpoints
   /// For hosts outside AWS; nil: the hosts are EC2 instances.
@@ -35,12 +35,9 @@ package struct EKSSpec: Sendable, Equatable {
     region: String? = nil,
     endpoint: String? = nil,
     certificateAuthority: String? = nil,
-    serviceCIDR: CIDR? = nil,
     authenticator: Authenticator = .iam,
     cloudProvider: CloudProvider? = nil,
     maxPods: Int? = nil,
-    podAddresses: PodAddresses = .secondary,
-    instanceMetadata: MetadataVersions = .any,
     endpoints: ServiceEndpoints = ServiceEndpoints(),
     hybrid: HybridSpec? = nil
   ) {
@@ -48,12 +45,9 @@ package struct EKSSpec: Sendable, Equatable {
     self.region = region
     self.endpoint = endpoint
     self.certificateAuthority = certificateAuthority
-    self.serviceCIDR = serviceCIDR
     self.authenticator = authenticator
     self.cloudProvider = cloudProvider
     self.maxPods = maxPods
-    self.podAddresses = podAddresses
-    self.instanceMetadata = instanceMetadata
     self.endpoints = endpoints
     self.hybrid = hybrid
   }
@@ -97,11 +91,5 @@ package struct EKSSpec: Sendable, Equatable {
     package var eks: String?
     package var ec2: String?
     package var sts: String?
-
-    package init(eks: String? = nil, ec2: String? = nil, sts: String? = nil) {
-      self.eks = eks
-      self.ec2 = ec2
-      self.sts = sts
-    }
   }
 }

@@ -11,28 +11,10 @@ package struct HandlerSpec: Sendable, Equatable {
   package var runtime: String?
   /// The configuration file of that binary; nil: its default.
   package var configuration: String?
-  package var packages: [String]
+  package var packages: [String] = []
   /// The resources that a pod uses in addition to its containers; nil: the type's defaults.
   package var overhead: OverheadSpec?
-  package var kernel: HandlerKernel
-
-  package init(
-    name: String,
-    type: HandlerType,
-    runtime: String? = nil,
-    configuration: String? = nil,
-    packages: [String] = [],
-    overhead: OverheadSpec? = nil,
-    kernel: HandlerKernel = .own
-  ) {
-    self.name = name
-    self.type = type
-    self.runtime = runtime
-    self.configuration = configuration
-    self.packages = packages
-    self.overhead = overhead
-    self.kernel = kernel
-  }
+  package var kernel: HandlerKernel = .own
 }
 
 /// The kernel that the pods of a handler run on.

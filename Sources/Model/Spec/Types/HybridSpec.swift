@@ -14,21 +14,9 @@ package struct HybridSpec: Sendable, Equatable, Codable {
   /// The profile of IAM Roles Anywhere.
   package var profileARN: String?
   /// The role of the nodes.
-  package var roleARN: String
+  package var roleARN: String = ""
   /// A directory with `NAME.crt` and `NAME.key` of each host, absolute or relative to the spec.
   package var certificates: String?
-
-  package init(
-    trustAnchorARN: String? = nil,
-    profileARN: String? = nil,
-    roleARN: String = "",
-    certificates: String? = nil
-  ) {
-    self.trustAnchorARN = trustAnchorARN
-    self.profileARN = profileARN
-    self.roleARN = roleARN
-    self.certificates = certificates
-  }
 
   /// Whether AWS Systems Manager gives the hosts their credentials, instead of IAM Roles Anywhere.
   package var usesSystemsManager: Bool { trustAnchorARN == nil }

@@ -38,25 +38,15 @@ package struct RegistryMirror: Sendable, Hashable, CustomStringConvertible {
   /// Its own entry in the spec has the settings to connect and log in.
   package var registry: String
   /// The path prefix for the mirrored registry's images; may be empty.
-  package var path: String
-
-  package init(registry: String, path: String = "") {
-    self.registry = registry
-    self.path = path
-  }
+  package var path: String = ""
 
   package var description: String { path.isEmpty ? registry : "\(registry)/\(path)" }
 }
 
 package struct RegistryCredentials: Sendable, Equatable {
-  package var username: String
+  package var username: String = ""
   /// A file with the password or token, absolute or relative to the spec.
-  package var passwordFile: String
-
-  package init(username: String = "", passwordFile: String = "") {
-    self.username = username
-    self.passwordFile = passwordFile
-  }
+  package var passwordFile: String = ""
 }
 
 package enum RegistryProtocol: String, Sendable, CaseIterable, Codable {

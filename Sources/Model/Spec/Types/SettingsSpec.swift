@@ -7,14 +7,9 @@ package typealias FlagValues = [String: [String]]
 
 /// The settings of a component that has flags and a configuration file.
 package struct ComponentSettings: Sendable, Equatable {
-  package var flags: FlagValues
+  package var flags: FlagValues = [:]
   /// A patch for the file that Kubewright writes: maps merge, lists replace, null removes.
-  package var config: JSONValue
-
-  package init(flags: FlagValues = [:], config: JSONValue = [:]) {
-    self.flags = flags
-    self.config = config
-  }
+  package var config: JSONValue = [:]
 }
 
 package struct ContainerdSpec: Sendable, Equatable {
@@ -56,10 +51,6 @@ package struct HTTPProxySpec: Sendable, Equatable {
   package var login: RegistryCredentials?
   /// Names, domains and networks to reach directly, in addition to the cluster's own.
   package var noProxy: [String] = []
-
-  package init(url: String) {
-    self.url = url
-  }
 }
 
 extension ClusterSpec {

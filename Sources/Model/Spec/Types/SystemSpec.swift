@@ -24,11 +24,6 @@ package enum SwapPolicy: String, Sendable, CaseIterable {
 package struct HostAlias: Sendable, Equatable {
   package var ip: IPAddress
   package var hostnames: [String]
-
-  package init(ip: IPAddress, hostnames: [String]) {
-    self.ip = ip
-    self.hostnames = hostnames
-  }
 }
 
 /// A file of the user on a host; it has either `from` or `content`.

@@ -2,21 +2,15 @@
 
 /// How running hosts are upgraded, restarted and rebooted.
 package struct UpgradeSpec: Sendable, Equatable {
-  package var pods: PodsDuringUpgrade
+  package var pods: PodsDuringUpgrade = .move
   /// The timeout for draining a node, in seconds.
   package var drainTimeout: Int
   /// How many workers may restart at once; nil: a tenth of them, and at least one.
   package var maxUnavailable: Int?
   package var between = RolloutChecksSpec()
 
-  package init(
-    pods: PodsDuringUpgrade = .move,
-    drainTimeout: Int = 600,
-    maxUnavailable: Int? = nil
-  ) {
-    self.pods = pods
+  package init(drainTimeout: Int = 600) {
     self.drainTimeout = drainTimeout
-    self.maxUnavailable = maxUnavailable
   }
 }
 

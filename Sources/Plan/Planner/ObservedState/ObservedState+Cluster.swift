@@ -23,18 +23,13 @@ extension ObservedState {
     /// Whether a CA had expired before it was replaced, so that all services may need a restart.
     package var hasExpiredCA: Bool
     /// Whether nodes use an endpoint that does not lead to the API.
-    package var isEndpointBroken: Bool
+    package var isEndpointBroken: Bool = false
     /// Whether somebody has deleted a role or a binding that a component of Kubernetes needs.
     package var lacksBuiltInRoles: Bool = false
 
-    package init(
-      running: RunningCluster?,
-      hasExpiredCA: Bool = false,
-      isEndpointBroken: Bool = false
-    ) {
+    package init(running: RunningCluster?, hasExpiredCA: Bool = false) {
       self.running = running
       self.hasExpiredCA = hasExpiredCA
-      self.isEndpointBroken = isEndpointBroken
     }
   }
 
@@ -84,13 +79,11 @@ extension ObservedState {
     /// The hosts that have left the spec, and that no step can take out of the cluster.
     package var remaining: [Failure] = []
     /// Whether there may be more leaving hosts or nodes, because the API does not answer.
-    package var isPartial: Bool
+    package var isPartial: Bool = false
 
-    package init(departures: [HostRemoval] = [], lostNodes: [String] = [], isPartial: Bool = false)
-    {
+    package init(departures: [HostRemoval] = [], lostNodes: [String] = []) {
       self.departures = departures
       self.lostNodes = lostNodes
-      self.isPartial = isPartial
     }
   }
 
@@ -104,17 +97,7 @@ extension ObservedState {
     /// How many pods a drain would move, by node name.
     package var pods: [String: Int]?
 
-    package init(
-      nodes: [RunningCluster.Node]? = nil,
-      blocker: Drain.Blocker? = nil,
-      strandedVolumes: [Loss]? = nil,
-      pods: [String: Int]? = nil
-    ) {
-      self.nodes = nodes
-      self.blocker = blocker
-      self.strandedVolumes = strandedVolumes
-      self.pods = pods
-    }
+    package init() {}
   }
 
   package var eks: EKSMembership? { eksCluster?.membership }

@@ -15,30 +15,26 @@ extension ObservedState {
     /// The hosts that this run leaves out, because they do not work.
     package var skipped: [String: Failure]
     /// The host facts that earlier runs recorded, if this run skips any host.
-    package var recordedFacts: [String: HostFacts]
+    package var recordedFacts: [String: HostFacts] = [:]
     /// The facts of hosts that a reset leaves alone but whose names it found on other machines.
     package var originals: [String: HostFacts]
     /// The addresses that hosts had before this run, if the spec has others.
     package var previousAddresses: [String: IPAddress]
     /// Why the EC2 instance of a host is unknown.
-    package var instanceProblems: [String: String]
+    package var instanceProblems: [String: String] = [:]
 
     package init(
       facts: [String: HostFacts],
       manifests: [String: [ManifestEntry]] = [:],
       skipped: [String: Failure] = [:],
-      recordedFacts: [String: HostFacts] = [:],
       originals: [String: HostFacts] = [:],
-      previousAddresses: [String: IPAddress] = [:],
-      instanceProblems: [String: String] = [:]
+      previousAddresses: [String: IPAddress] = [:]
     ) {
       self.facts = facts
       self.manifests = manifests
       self.skipped = skipped
-      self.recordedFacts = recordedFacts
       self.originals = originals
       self.previousAddresses = previousAddresses
-      self.instanceProblems = instanceProblems
     }
   }
 

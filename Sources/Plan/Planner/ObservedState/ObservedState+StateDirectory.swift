@@ -73,10 +73,10 @@ extension ObservedState {
     package var authority: Digest
     package var secrets: [Digest]
     package var tokens: [Digest]
-    package var isSecretsKeyNew: Bool
+    package var isSecretsKeyNew: Bool = false
     /// New and renewed credentials, as lines of the plan.
     package var changes: [String]
-    package var renewsAdmin: Bool
+    package var renewsAdmin: Bool = false
     /// The names in the API servers' certificates that are still those of a lost CA, by host name.
     package var borrowedNames: [String: [String]] = [:]
 
@@ -84,16 +84,12 @@ extension ObservedState {
       authority: Digest,
       secrets: [Digest] = [],
       tokens: [Digest] = [],
-      isSecretsKeyNew: Bool = false,
-      changes: [String] = [],
-      renewsAdmin: Bool = false
+      changes: [String] = []
     ) {
       self.authority = authority
       self.secrets = secrets
       self.tokens = tokens
-      self.isSecretsKeyNew = isSecretsKeyNew
       self.changes = changes
-      self.renewsAdmin = renewsAdmin
     }
   }
 

@@ -15,23 +15,9 @@ extension ObservedState {
     /// The specs of the upgrades that are still ahead; the last is the user's.
     package var route: [ClusterSpec]
     package var etcd: EtcdPlan?
-    package var later: [LaterUpgrade]
+    package var later: [LaterUpgrade] = []
     /// The binaries that the first of the later upgrades installs.
-    package var nextBinaries: [String: [Binary]]
-
-    package init(
-      cluster: ClusterSpec,
-      route: [ClusterSpec],
-      etcd: EtcdPlan? = nil,
-      later: [LaterUpgrade] = [],
-      nextBinaries: [String: [Binary]] = [:]
-    ) {
-      self.route = route
-      self.etcd = etcd
-      self.later = later
-      self.cluster = cluster
-      self.nextBinaries = nextBinaries
-    }
+    package var nextBinaries: [String: [Binary]] = [:]
   }
 
   package var cluster: ClusterSpec { upgradePath.cluster }

@@ -71,18 +71,6 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   /// The results of validating the data, if this is a restore plan.
   package var restored: [String]?
 
-  package init(
-    cluster: String,
-    version: String,
-    credentials: [String],
-    stages: [PlannedStage]
-  ) {
-    self.cluster = cluster
-    self.version = version
-    self.credentials = credentials
-    self.stages = stages
-  }
-
   /// The number of changes on hosts and in the API.
   ///
   /// Credentials do not count.
@@ -150,14 +138,8 @@ package struct LeavingHost: Sendable, Equatable, Encodable {
 /// the same time.
 package struct PlannedStage: Sendable, Equatable, Encodable {
   package var stage: Stage
-  package var batches: [[HostPlan]]
-  package var objects: [ObjectChange]
-
-  package init(stage: Stage, batches: [[HostPlan]] = [], objects: [ObjectChange] = []) {
-    self.stage = stage
-    self.batches = batches
-    self.objects = objects
-  }
+  package var batches: [[HostPlan]] = []
+  package var objects: [ObjectChange] = []
 
   package var hosts: [HostPlan] { batches.flatMap { $0 } }
 

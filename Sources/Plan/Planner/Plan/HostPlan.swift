@@ -10,11 +10,6 @@ package struct HostPlan: Sendable, Equatable, Encodable {
   package var leavingPods = 0
   package var changes: [Change]
 
-  package init(host: String, changes: [Change]) {
-    self.host = host
-    self.changes = changes
-  }
-
   /// Whether services that run now stop temporarily or permanently.
   package var restartsServices: Bool {
     changes.contains { $0.id.kind == Unit.kind && [.restart, .remove].contains($0.action) }

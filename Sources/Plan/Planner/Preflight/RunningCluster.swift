@@ -54,7 +54,7 @@ package struct RunningCluster: Sendable, Equatable {
   /// The networks of the ServiceCIDR `kubernetes`; none before Kubernetes 1.33.
   package var serviceNetworks: [CIDR] = []
   /// The addresses of all API servers that run for the cluster.
-  package var apiServers: [IPAddress]
+  package var apiServers: [IPAddress] = []
   /// The nodes in the API; nil if no API server answered.
   package var nodes: [Node]?
   /// The host whose API server has listed the nodes.
@@ -74,13 +74,11 @@ package struct RunningCluster: Sendable, Equatable {
     releases: [String: KubernetesVersion] = [:],
     etcd: [String: KubernetesVersion] = [:],
     apiService: IPAddress? = nil,
-    apiServers: [IPAddress] = [],
     nodes: [Node]? = nil
   ) {
     self.releases = releases
     self.etcd = etcd
     self.apiService = apiService
-    self.apiServers = apiServers
     self.nodes = nodes
   }
 

@@ -54,11 +54,6 @@ struct DockerTopologyReader {
   /// In the order in which links name them.
   var devices: [Device] = []
 
-  init(document: TopologyDocument, files: TopologyFiles) {
-    self.document = document
-    self.files = files
-  }
-
   /// Whether a document has this format and not Kubewright's own.
   static func isForm(of root: Entry) -> Bool {
     let keys = root.node.entries.map(\.key)
