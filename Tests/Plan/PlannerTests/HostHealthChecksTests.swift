@@ -54,7 +54,7 @@ import Values
         switch step.action {
         case .noteBaseline: "note"
         case .change: "change"
-        case .wait(.noRegression): "gate"
+        case .wait(.noWorse): "gate"
         case .uncordon: "uncordon"
         default: nil
         }

@@ -186,7 +186,7 @@ import Values
     #expect(try Planner.plan(RebootRequest(), observedState).warnings.contains(hint))
 
     let plan = try Planner.plan(RebootRequest(hosts: ["y"]), observedState)
-    #expect(plan.steps.filter { $0.action == .wait(.noRegression) }.flatMap(\.hosts) == ["x", "y"])
+    #expect(plan.steps.filter { $0.action == .wait(.noWorse) }.flatMap(\.hosts) == ["x", "y"])
     #expect(!plan.warnings.contains { $0.contains("upgrade.between") })
   }
 

@@ -34,7 +34,7 @@ struct RebootOrder {
       if hosts.isEmpty || !hosts.allSatisfy(repairs) {
         let others = observedState.uncomparedHosts.filter { !hosts.contains($0) }
         // Two hosts with regressions must not block each other's repair.
-        on(others.filter { !repairsRegression || !observedState.isHeld($0) }, .wait(.noRegression))
+        on(others.filter { !repairsRegression || !observedState.isHeld($0) }, .wait(.noWorse))
       }
       on(observedState.leftDrained.filter { !hosts.contains($0) }, .uncordon)
     }
@@ -151,7 +151,7 @@ struct RebootOrder {
     on(batch.filter(servers.contains), .wait(.apiReady))
     on(returning, .wait(.nodeReturned))
     on(batch.filter(proxies.contains), .wait(.proxySynced))
-    on(batch, .wait(.noRegression))
+    on(batch, .wait(.noWorse))
     on(returning, .uncordon)
     on(returning, .wait(.podsReady))
   }

@@ -83,7 +83,7 @@ struct HostHealthChecks {
           || turn.stage == .prepare && !plan.changes.contains { $0.action == .remove }
         return isWhole && open.contains(plan.host) && !unregistered.contains(plan.host)
       }
-      waits[turn] = on(due, .wait(.noRegression))
+      waits[turn] = on(due, .wait(.noWorse))
       open.removeAll(where: due.contains)
       first.removeAll(where: due.contains)
     }
@@ -117,7 +117,7 @@ struct HostHealthChecks {
 
   /// Compares hosts with their baselines, and ends the drains that earlier runs have left there.
   static func compare(_ hosts: [String], in observedState: ObservedState) -> [Step] {
-    on(hosts, .wait(.noRegression))
+    on(hosts, .wait(.noWorse))
       + on(observedState.leftDrained.filter(hosts.contains), .uncordon)
   }
 

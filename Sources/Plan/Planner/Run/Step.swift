@@ -38,7 +38,7 @@ package struct Step: Sendable, Equatable {
     /// Unless it is a repair, it first waits for the pods that an earlier run has stopped
     /// elsewhere.
     case noteReplicas(isRepair: Bool)
-    /// Records the hosts' health in the state directory, for the condition `noRegression`.
+    /// Records the hosts' health in the state directory, for the condition `noWorse`.
     case noteBaseline(Baseline.Change)
     /// Stops the services of nodes and discards their state. The next `change` starts them.
     case discardState
@@ -78,8 +78,8 @@ package struct Step: Sendable, Equatable {
 
   /// The condition that a step waits for.
   ///
-  /// The raw value follows "wait until".
-  package enum Condition: String, Sendable {
+  /// The raw value follows "wait until". JSON output has the name of the case, so keep that name.
+  package enum Condition: String, Sendable, CaseIterable {
     case etcdHealthy = "etcd is healthy"
     case apiReady = "the API server is ready"
     /// An API server that does not reload its certificate is restarted.
@@ -94,7 +94,7 @@ package struct Step: Sendable, Equatable {
     case proxySynced = "kube-proxy has synced"
     case servicesWork = "services work without kube-proxy"
     case credentialsAccepted = "EKS accepts the credentials"
-    case noRegression = "it passes its health check"
+    case noWorse = "it passes its health check"
     case podsReady = "the pods are ready again"
     case podsMoved = "the moved pods are ready"
     case rolledOut = "all workloads are rolled out"

@@ -367,7 +367,7 @@ package struct Applier: Sendable {
     case .proxySynced: try await nodes.awaitProxies(on: hosts)
     case .servicesWork: try await ServiceHealth(health: health).awaitServices(on: hosts)
     case .credentialsAccepted: try await health.confirmCredentials(of: hosts)
-    case .noRegression:
+    case .noWorse:
       let pods: [NodePod] = noted.takeDaemonPods(on: names)
       try await workloads.awaitReports(of: pods, since: noted.beginWait())
       try await hostHealthCheck.pass(hosts)
