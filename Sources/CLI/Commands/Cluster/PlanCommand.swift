@@ -116,6 +116,9 @@ struct PlanCommand: AsyncParsableCommand {
       case .text:
         await console.show(plan: PlanText.render(plan, detail, reasons: why), isResult: true)
       }
+      if plan.isEmpty, pool.changesMembers {
+        await console.say("`kubewright up` would change only the members of open groups.")
+      }
       if losses.noDestroy { try plan.requireNoLosses() }
       guard !meetsDamage else { throw ExitCode(1) }
       return !plan.isEmpty || pool.changesMembers

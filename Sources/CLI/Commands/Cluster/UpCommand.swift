@@ -82,7 +82,12 @@ struct UpCommand: ConsoleCommand {
         throw Incomplete(description: reason)
       }
       await console.say((["Open groups"] + plan.lines.map { "  \($0)" }).joined(separator: "\n"))
-      return yes ? true : try await console.confirm("Change the members?", flag: "--yes")
+      do {
+        return yes ? true : try await console.confirm("Change the members?", flag: "--yes")
+      } catch let failure as Failure where failure.kind == .preflight {
+        await console.say("error: \(failure)")
+        throw Incomplete(description: failure.description)
+      }
     }
     guard !failed.isEmpty else { return }
     for note in failed { await console.say("error: \(note.text)") }

@@ -137,7 +137,7 @@ package struct PoolOperation: Sendable {
       session: session,
       client: client,
       connect: connect,
-      limit: max(timeout / 6, .seconds(30))
+      limit: session.minimumTimeout.limit(.seconds(30))
     ) {
       guard asService, let postings = try? await client.postings(of: session.cluster.openGroups)
       else { return false }
