@@ -324,8 +324,8 @@ import Values
       pod("cache", on: "b", ["spec": ["volumes": [["emptyDir": [:]]]]]), pod("busy", on: "c"),
     ]
     let rooms = ["a": 8, "b": 1, "c": 1].mapValues { NodeResources(["cpu": .number($0)]) }
-    func moves(ending: Set<String>) -> PodMoves {
-      PodMoves(
+    func moves(ending: Set<String>) -> DrainImpact {
+      DrainImpact(
         of: ["a", "b"],
         ending: ending,
         pods: pods,

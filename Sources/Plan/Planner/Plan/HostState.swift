@@ -102,7 +102,7 @@ extension HostState {
     removals = files.removals
     self.rebuild = rebuild
     if observed[Planner.kubeletUnit]?.exists == true {
-      self.changes = changes.map { PreviousLeases.keeping(in: $0) }
+      self.changes = changes.map { ExistingPodIPs.keeping(in: $0) }
     }
     markStaleKubeletState(policies, isEdited: editsManagers)
     markPodLimit(running: podLimit, manifest)

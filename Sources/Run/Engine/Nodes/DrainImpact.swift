@@ -5,7 +5,7 @@ import ClusterAPI
 import Values
 
 /// The effect on pods of draining their nodes one after the other.
-struct PodMoves: Sendable, Equatable {
+struct DrainImpact: Sendable, Equatable {
   /// The pods that leave, by node.
   private(set) var leaving: [String: [NodePod]] = [:]
   private(set) var warnings: [String] = []
@@ -105,8 +105,8 @@ extension ClusterClients {
     ending: Set<String>,
     to staying: [String],
     isReboot: Bool = false
-  ) async throws -> PodMoves {
-    guard !nodes.isEmpty else { return PodMoves(of: [], pods: [], room: [:], blocked: [:]) }
+  ) async throws -> DrainImpact {
+    guard !nodes.isEmpty else { return DrainImpact(of: [], pods: [], room: [:], blocked: [:]) }
     return try await withAnyAPI { api in
       // Finished pods neither move nor take room, and Jobs leave thousands of them.
       let unfinished: String = "status.phase!=Succeeded,status.phase!=Failed".percentEncoded
@@ -131,7 +131,7 @@ extension ClusterClients {
       let areAllThere = Set(room.map(\.0.name)).isSuperset(of: staying)
       let cordoned: Set<String> = Set(room.map(\.0).filter(\.isCordonedByOthers).map(\.name))
         .intersection(nodes).subtracting(ending)
-      return PodMoves(
+      return DrainImpact(
         of: nodes,
         ending: ending,
         isReboot: isReboot,

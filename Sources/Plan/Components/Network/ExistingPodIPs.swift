@@ -7,7 +7,7 @@ package import Resources
 /// host-local keeps a directory of leases for each network's name, and would assign them again. It
 /// ignores copies outside its subnet, and frees the others when their pods end.
 /// Source: plugins/ipam/host-local/backend/disk of containernetworking/plugins.
-package enum PreviousLeases {
+package enum ExistingPodIPs {
   private static let directory: String = "/var/lib/cni/networks"
 
   /// Returns the change with a prior step that copies the leases, if it installs the pod network.
