@@ -137,7 +137,7 @@ struct KeyChangeTests {
       "controlPlane.eks.\($0)"
     },
     "UserAuthorityTests": ["pki.userAuthorities"],
-    "ManifestRealProgramTests": ["manifests", "charts.values"],
+    "ManifestRealBinaryTests": ["manifests", "charts.values"],
     "PresetTests": ["charts.version"],
     "settings": ["hosts.runtime.containerd.root"],
   ]
