@@ -54,7 +54,7 @@ extension Evidence {
 
   /// The findings about broken parts, then advice, without the consequences of earlier findings.
   private var causes: [Finding] {
-    var shown = [Finding]()
+    var shown: [Finding] = []
     var broken = Set<Subsystem>()
     func mark(_ part: Subsystem) {
       guard broken.insert(part).inserted else { return }

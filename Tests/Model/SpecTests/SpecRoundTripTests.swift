@@ -68,7 +68,9 @@ struct SpecRoundTripTests {
     if flip() { spec.audit = AuditSpec(maxAge: 0, maxBackup: pick([0, 7]), maxSize: 1) }
     if flip() { spec.etcd.version = KubernetesVersion(3, 5, 1) }
     if flip() {
-      spec.artifacts.sources = [pick([.directory("x - y: z"), .mirror("http://a:8/b?c#d")]), .build]
+      spec.artifacts.sources = [
+        pick([.directory("x - y: z"), .mirror("http://a:8/b?c#d")]), .build,
+      ]
     }
     if flip() {
       spec.addons.dns = DNSSpec(

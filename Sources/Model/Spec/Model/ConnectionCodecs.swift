@@ -19,7 +19,7 @@ extension Codec where Value == String {
     ) { (text) throws(ParseError) in
       if SSHSyntax.isHost(text) { return text }
       var host = text
-      var advice = [String]()
+      var advice: [String] = []
       if let at = host.lastIndex(of: "@") {
         host = String(host[host.index(after: at)...])
         advice.append("the user in ssh.user")
