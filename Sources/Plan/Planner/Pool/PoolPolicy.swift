@@ -50,7 +50,7 @@ package struct PoolPolicy: Sendable {
     {
       return "its address is reserved for pods, services or the API"
     }
-    for host in cluster.hosts {
+    for host in cluster.hosts where !machine.isFrom(host) {
       if let id = machine.providerID, host.membership?.providerID == id,
         !conflicts(host, with: machine)
       {

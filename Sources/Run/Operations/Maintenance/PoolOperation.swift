@@ -5,6 +5,7 @@ import Components
 package import Engine
 package import Planner
 package import Spec
+import Transport
 import Values
 
 /// Admits the machines that have announced themselves, and removes the members that are gone.
