@@ -62,7 +62,7 @@ extension KubewrightCommand {
     if let unknown = UnknownCommand(arguments) {
       refuse(fullMessage(for: ValidationError(unknown.description)))
     }
-    // Help and completion scripts bypass the console.
+    // Help and completion scripts bypass the console, so check for their write errors at exit.
     atexit {
       guard fflush(nil) != 0 else { return }
       perror("error: cannot write to standard output")

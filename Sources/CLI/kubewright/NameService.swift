@@ -13,7 +13,7 @@ enum NameService {
   /// without breaking. Must be called before anything else runs.
   static func beIndependent() {
     #if os(Linux)
-    // Only a dynamic linker has a base address.
+    // AT_BASE is the dynamic linker's address, so it is 0 only in a static binary.
     guard getauxval(UInt(AT_BASE)) == 0 else { return }
     for (database, services) in [("hosts", "files dns"), ("passwd", "files"), ("group", "files")] {
       // Fails only for databases that glibc does not know.

@@ -136,7 +136,7 @@ package struct EncryptedFile: Sendable {
     let text = "\u{FEFF}" + passphrase.revealText()
     let littleEndian = text.utf16.flatMap { [UInt8($0 & 0xFF), UInt8($0 >> 8)] }
     let bigEndian = text.utf16.flatMap { [UInt8($0 >> 8), UInt8($0 & 0xFF)] }
-    // In big-endian order, the first byte of the line's end belonged to the line.
+    // In UTF-16BE, a newline starts with a zero byte, which those releases kept in the passphrase.
     let files = [Array(text.utf8), littleEndian, bigEndian + [0], bigEndian]
     return [passphrase]
       + files.map {
@@ -166,7 +166,8 @@ package struct EncryptedFile: Sendable {
     }
   }
 
-  /// Runs `body` with both files; `target` gets its name when it is complete.
+  /// Runs `body` with `source` and a temporary output file, which is renamed to `target` on
+  /// success.
   private func copy<Result>(
     from source: String,
     to target: String,

@@ -66,8 +66,9 @@ package struct Chart: Sendable {
       let decrypted = own.flatMap(\.decrypted)
       var digest = Digest(of: try ChartDirectory.digest(of: path).hex.utf8 + values.recordedForm)
       if !decrypted.isEmpty {
-        // Use a slow digest, because the cluster stores it outside Secrets. A keyed digest would
-        // rerun hooks at each key rotation.
+        // The digest covers secret values but is stored outside Secrets, so make it slow to
+        // brute-force. A keyed digest would change at each key rotation, and so rerun the chart's
+        // hooks.
         digest = try Sensitive(digest.hex).slowDigest(salt: "\(cluster.name)/\(spec.release)")
       }
       var chart = Chart(spec: spec, path: path, values: values, digest: digest, engine: .helm(helm))
@@ -118,7 +119,8 @@ package struct Chart: Sendable {
 }
 
 extension Chart {
-  /// This chart for a run that does not apply it, so that any version may be running.
+  /// This chart without its preset's upgrade checks, for a run that does not apply it and so
+  /// accepts any running version.
   package var unapplied: Chart {
     var chart = self
     chart.succession = nil

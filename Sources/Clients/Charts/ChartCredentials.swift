@@ -23,7 +23,8 @@ package struct ChartCredentials: Sendable {
 
   /// Returns the environment in which Helm keeps its credentials in `directory`, and nowhere else.
   static func environment(in directory: PrivateDirectory) throws -> [String: String?] {
-    // Without any entry in this file, Helm would put the password into the user's keychain.
+    // The dummy entry is needed: with no entries, Helm would store the password in the user's
+    // keychain.
     let registries: String = "\(directory.path)/registries.json"
     try directory.write(#"{"auths": {"none.invalid": {}}}"#, to: registries)
     return [

@@ -6,7 +6,8 @@ import Spec
 package import Values
 
 extension ChartRenderer {
-  /// Renders each chart for the releases of an upgrade; the last of `route` is that of the spec.
+  /// Checks that each chart renders for every Kubernetes version of an upgrade; `route` ends with
+  /// the spec's version.
   ///
   /// Helm can assume a different Kubernetes version only without a cluster, and some templates fail
   /// without one. So a failure counts only if the chart does not fail in the same way for the
@@ -23,7 +24,8 @@ extension ChartRenderer {
         let result = try await chart.dryRun(for: release, apiVersions)
         if case .success(let rendered) = result { texts = rendered }
         guard case .failure(let failure) = result else { continue }
-        // A chart that is too new for the running release is applied only after the last upgrade.
+        // A chart that is too new for the running version is applied only after the last upgrade
+        // step, so it may fail for the intermediate versions.
         if case .failure(let present) = try await chart.dryRun(for: running, apiVersions),
           present == failure || release != route.last
         {
@@ -49,7 +51,8 @@ extension ChartRenderer {
 }
 
 extension Chart {
-  /// Renders an installation, because upgrades often require a password from `lookup`.
+  /// Renders the chart without a cluster, as an install, because upgrade templates often need
+  /// `lookup` to find an existing password.
   func dryRun(for release: KubernetesVersion, _ apiVersions: [String]) async throws
     -> Result<[String: String], Failure>
   {

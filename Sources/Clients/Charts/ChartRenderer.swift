@@ -9,9 +9,9 @@ package import Values
 /// Renders the charts of a spec, for a running cluster or for one that does not exist yet.
 package struct ChartRenderer: Sendable {
   package let charts: [Chart]
-  /// The release of the spec.
+  /// The Kubernetes version in the spec.
   private let version: KubernetesVersion
-  /// The objects of add-ons and manifests, which may define kinds.
+  /// The objects of add-ons and manifests, which may include CRDs that the charts need.
   let others: [APIObject]
 
   package init(_ charts: [Chart], version: KubernetesVersion, beside others: [APIObject]) {
@@ -120,16 +120,18 @@ package struct ChartRenderer: Sendable {
     release.isForecast = !seesCluster
     release.warnings += warnings
     release.isPodNetwork = chart.succession?.isPodNetwork == true
-    // In a new cluster, the agent may need a later chart, and the wait for the nodes covers it.
+    // Wait for the pod network's agent only on upgrades. In a new cluster, the agent may depend on
+    // a later chart, and the wait for Ready nodes covers it.
     if state == .due(.upgrade) {
       release.agent = chart.succession?.agent(ofVersion: chart.spec.version, values: chart.values)
     }
     return release
   }
 
-  /// Marks the objects that differ from a rendering without the decrypted values.
+  /// Marks the objects that may contain decrypted values, so that output hides those values.
   ///
-  /// That rendering does not see the cluster, which has the secrets. If it fails, all values are
+  /// They are found by comparison with a rendering that uses placeholders instead. That rendering
+  /// has no cluster access, because it could look up the secrets there. If it fails, all values are
   /// hidden.
   private func markDecrypted(
     _ pairs: inout [GeneratedValues.Versions],
@@ -144,7 +146,8 @@ package struct ChartRenderer: Sendable {
     let lines = NonSecretLines(of: objects.map(\.content))
     for (index, pair) in pairs.enumerated() {
       pairs[index].first.decrypted = chart.decrypted
-      // A generated text comes from the cluster, and may hold a previous value.
+      // Also mark objects with generated text: that text is copied from the cluster, and may
+      // contain an earlier secret value.
       guard pair.first.content != pair.second || !lines.others(in: pair.second).isEmpty else {
         continue
       }

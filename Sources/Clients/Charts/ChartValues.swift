@@ -15,7 +15,8 @@ struct ChartValues: Sendable {
     let network = cluster.network
     var variables: [String: JSONValue] = [
       "clusterName": .string(cluster.name),
-      // With several control planes, each node has a load balancer or an API server of its own.
+      // With several control planes, each node reaches the API on loopback, through its own load
+      // balancer or API server.
       "apiHost": .string(cluster.balancesLocally ? "127.0.0.1" : cluster.apiAddress.host),
       "apiPort": .number(Double(cluster.apiAddress.port)),
       "podCIDR": .string(network.podCIDR.description),
@@ -90,7 +91,7 @@ struct ChartValues: Sendable {
       for part in parts.dropFirst() {
         let name = String(part.prefix { $0 != ")" })
         let value = try variable(name, isClosed: name.count < part.count, at: node.position)
-        // Without quotes, a port is a number.
+        // An unquoted variable on its own keeps its type, so that a port stays a number.
         if scalar.isPlain, scalar.text == "\(Self.opening)\(name))" { return value }
         text += value.string ?? String(decoding: value.encoded, as: UTF8.self)
         text += part.dropFirst(name.count + 1)

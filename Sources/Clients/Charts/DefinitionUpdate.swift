@@ -24,7 +24,7 @@ struct DefinitionUpdate: Sendable {
 
   /// The annotation with the version of the chart that applied a CRD.
   private static let versionKey = "kubewright/chart-version"
-  /// The keys that hold the versions of CRDs that several charts ship.
+  /// The annotations that hold a CRD's own version, for CRDs that several charts ship.
   private static let sharedKeys = [
     "gateway.networking.k8s.io/bundle-version", "operator.prometheus.io/version",
   ]
@@ -47,7 +47,10 @@ struct DefinitionUpdate: Sendable {
     return isOlder ? .keep(why) : .undecided(why)
   }
 
-  /// Returns the definition with the chart's version; an unchanged release adds no annotation.
+  /// Returns the CRD annotated with the chart's version.
+  ///
+  /// If the release is not due for an install or upgrade, the annotation is set only if the live
+  /// CRD already has it.
   func marked(isDue: Bool) -> APIObject {
     let previous = live?["metadata"]?["annotations"]?[Self.versionKey]?.string
     guard isDue || previous != nil, let version = chart.version else { return wanted }
@@ -58,7 +61,8 @@ struct DefinitionUpdate: Sendable {
     live: KubernetesVersion, wanted: KubernetesVersion
   )? {
     var places = Self.sharedKeys.map { ("annotations", $0) }
-    // A chart's version says nothing about a schema that something else installed.
+    // Compare chart versions only if Kubewright applied the live schema from this release. They say
+    // nothing about a schema that something else installed.
     if APIObject(live, reason: "").release == chart.release,
       FieldOwners(of: live)["spec"]["versions"].managers.contains(ApplySet.manager)
     {
@@ -112,10 +116,12 @@ struct DefinitionUpdate: Sendable {
 }
 
 extension DefinitionUpdate {
-  /// Returns the objects of a chart without the definitions that it must not apply.
+  /// Returns the objects of a chart without the CRDs that it must not apply.
   ///
-  /// `read` returns the live object. Definitions among `earlier` are not the chart's.
-  /// - Throws: `Failures` (`invalidInput`) if the user must decide about a release that is due.
+  /// `read` returns the live object. CRDs that are also in `earlier` belong to another chart or
+  /// manifest, and are not checked.
+  /// - Throws: `Failures` (`invalidInput`) if the release is due to be applied and it is unclear
+  ///   which version of a CRD is newer.
   static func select(
     from objects: [APIObject],
     of chart: ChartSpec,

@@ -11,7 +11,8 @@ import Foundation
 
 /// Keeps the passwords, keys and certificates that a chart generates anew at each rendering.
 ///
-/// A value is generated if two renderings differ in it. The cluster's existing value is then kept.
+/// The chart is rendered twice, and a value that differs between the two is considered generated.
+/// The cluster's existing value is then kept.
 struct GeneratedValues {
   /// An object in both renderings, and in the cluster.
   struct Versions: Sendable {
@@ -27,15 +28,15 @@ struct GeneratedValues {
     let live: String?
   }
 
-  /// The value that takes the place of each text of the first rendering.
+  /// Maps each generated string of the first rendering to the value to use instead.
   private var kept: [String: String] = [:]
   /// The generated strings that are not composed of shorter ones, each also in base64.
   private var sources: [(first: String, second: String, kept: String)] = []
 
-  /// Returns the objects of the first rendering with the generated values of the cluster.
+  /// Returns the objects of the first rendering, with generated values replaced by the cluster's.
   ///
-  /// With `restartsPods`, annotations of pod templates get new values. They are checksums of other
-  /// objects, whose non-generated parts may also have changed.
+  /// With `restartsPods`, pod template annotations get new values instead, which restarts the pods.
+  /// These annotations are checksums of other objects, whose non-generated parts may have changed.
   static func keep(in objects: [Versions], restartsPods: Bool) -> [APIObject] {
     var texts: [Text] = []
     for object in objects {
@@ -45,7 +46,8 @@ struct GeneratedValues {
       }
     }
     var values = Self()
-    // A password comes before the URL that contains it, and before its copy in a new object.
+    // Handle short strings first, so that a password is known before a URL that contains it. At
+    // equal length, a string with a live value goes before its copy in a new object.
     func rank(_ text: Text) -> (Int, Int) { (text.first.utf8.count, text.live == nil ? 1 : 0) }
     for text in texts.sorted(by: { rank($0) < rank($1) }) { values.add(text) }
     var result = objects.map { versions in
@@ -54,7 +56,8 @@ struct GeneratedValues {
       object.generated = values.sources.map { Sensitive($0.kept) }
       return object
     }
-    // A password that the chart looks up in the cluster is the same in both renderings.
+    // Also collect passwords from Secrets for redaction: one that the chart reads with `lookup` is
+    // the same in both renderings, so it is not detected as generated.
     let passwords = result.filter(\.isSecret).flatMap { secret in
       let data = (secret.content["data"]?.object ?? [:]).compactMapValues {
         $0.string?.base64Decoded.map(JSONValue.string)
@@ -73,7 +76,8 @@ struct GeneratedValues {
       first.replace(source.first, with: source.kept)
       second.replace(source.second, with: source.kept)
     }
-    // If known values explain the whole difference, the text around them comes from the chart.
+    // If the renderings match once known generated values are substituted, the rest of the string
+    // is fixed text, so use the chart's version of it instead of the cluster's.
     guard first != second else {
       kept[text.first] = first
       return
@@ -112,7 +116,7 @@ struct GeneratedValues {
         guard object.first.kind == "Secret", path.first == "data" else {
           return .string(choose(Text(first: one, second: other, live: live?.string)))
         }
-        // Binary data is compared as it is.
+        // Data that does not decode to UTF-8 is compared in its base64 form.
         let texts = [one, other, live?.string ?? ""].compactMap(\.base64Decoded)
         guard texts.count == 3 else {
           return .string(choose(Text(first: one, second: other, live: live?.string)))
@@ -127,8 +131,8 @@ struct GeneratedValues {
 }
 
 extension GeneratedValues.Versions {
-  /// The annotation that records the chart and values for which a workload's pods got new
-  /// checksums.
+  /// The annotation with the digest of the chart and values for which a workload's pods were last
+  /// restarted.
   private static let restartKey = "kubewright/release-checksum"
 
   /// Whether an interrupted run has restarted its pods for this release already.
@@ -137,7 +141,8 @@ extension GeneratedValues.Versions {
     return mark != nil && mark == first.content["metadata"]?["annotations"]?[Self.restartKey]
   }
 
-  /// Adds the annotations that later runs need; `due` is the digest of a release that is due.
+  /// Adds the annotations that later runs need; `due` is the release's digest if this run installs
+  /// or upgrades it.
   func marked(for due: Digest?) -> Self {
     func checksums(_ object: JSONValue) -> JSONValue? {
       object["spec"]?["template"]?["metadata"]?["annotations"]

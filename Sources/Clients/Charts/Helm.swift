@@ -19,9 +19,9 @@ struct Helm: Sendable {
 
   /// The cluster information that is available to templates.
   enum Target: Sendable {
-    /// Everything that the kubeconfig allows, also with `lookup`.
+    /// Access to the live cluster through this kubeconfig, including Helm's `lookup`.
     case cluster(kubeconfig: Sensitive)
-    /// The release, and API versions in addition to those that Helm knows.
+    /// No cluster: an assumed Kubernetes version, and API versions besides those that Helm knows.
     case assumed(KubernetesVersion, apiVersions: [String])
   }
 
@@ -60,7 +60,8 @@ struct Helm: Sendable {
       source = plain + ["\(repository)/\(archive.name)"]
       access = ["registry", "login", String(host)] + plain
     } else {
-      // `pull --repo` takes a password only as an argument.
+      // With a login, use `repo add`, which reads the password from standard input. `pull --repo`
+      // accepts it only as an argument, where `ps` would show it.
       source = login == nil ? ["--repo", repository, archive.name] : ["own/\(archive.name)"]
       access = ["repo", "add", "own", repository]
     }
@@ -79,7 +80,7 @@ struct Helm: Sendable {
     let directory = try PrivateDirectory()
     defer { withExtendedLifetime(directory) {} }
     let output = "\(directory.path)/output"
-    // With --output-dir, Helm does not require the kinds that the chart has yet to define.
+    // With --output-dir, Helm accepts custom resources whose CRDs the chart has not installed yet.
     var words = [
       path, "template", chart.spec.name, chart.path, "--namespace", chart.spec.namespace,
       "--values", "-", "--include-crds", "--skip-tests", "--output-dir", output,
@@ -111,8 +112,10 @@ struct Helm: Sendable {
     return texts
   }
 
-  /// Returns Helm's message if it is the same without decrypted values, and otherwise only the
-  /// source positions in it.
+  /// Returns the part of Helm's error that cannot contain secrets.
+  ///
+  /// That is the whole message if rendering with placeholders instead of the decrypted values fails
+  /// in the same way. Otherwise, it is only the source positions in the message.
   private func publicPart(
     of reason: String,
     _ chart: Chart,

@@ -10,9 +10,10 @@ extension PresetUpgradeCheck {
   /// The workload annotation that records the minor version that was installed first.
   private static let firstMinorKey: String = "kubewright/first-minor"
 
-  /// Returns the values that keep the defaults of the first minor, unless `own` has that key.
+  /// Returns the chart value that keeps the defaults of the minor version installed first, unless
+  /// `own` already sets it.
   ///
-  /// They come from the cluster, so they do not count for the chart's digest.
+  /// The value is read from the cluster, so it is not part of the chart's digest.
   func compatibility(with live: JSONValue?, besides own: JSONValue) -> JSONValue {
     guard let key = release.compatibilityValue, own[key] == nil, let live else { return [:] }
     let noted: String? = live["metadata"]?["annotations"]?[Self.firstMinorKey]?.string
@@ -20,8 +21,8 @@ extension PresetUpgradeCheck {
     return .object([key: .string(first.description)])
   }
 
-  /// Returns the workload annotated with the minor in `compatibility`, once the workload's version
-  /// differs.
+  /// Annotates the workload with the minor version installed first, taken from `compatibility`,
+  /// once it runs a different minor.
   func noting(_ compatibility: JSONValue, in object: APIObject) -> APIObject {
     guard isWorkload(object), let first = compatibility.entries.first?.value.string,
       first != Self.minor(of: object.content)?.description

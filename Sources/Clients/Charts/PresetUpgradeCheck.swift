@@ -9,8 +9,9 @@ import Values
 
 /// Checks that a preset's release can replace the version that the cluster runs.
 ///
-/// Its version changes with Kubewright and with Kubernetes, without an edit of the user. The live
-/// workload shows which version runs, no matter who installed it.
+/// A preset's default version depends on the Kubewright and Kubernetes versions, so it can change
+/// although the user did not ask for that. The live workload shows which version runs, no matter
+/// who installed it.
 struct PresetUpgradeCheck: Sendable {
   let preset: Preset
   let release: Preset.Release
@@ -86,8 +87,9 @@ struct PresetUpgradeCheck: Sendable {
     return []
   }
 
-  /// Rejects conflicting IP pools, because Calico allocates from anywhere in its pools, not from
-  /// the nodes' subnets.
+  /// Rejects a change to the CIDR of an existing Calico IP pool.
+  ///
+  /// Calico allocates pod addresses from anywhere in its pools, not from the nodes' subnets.
   private static func refuseOtherPools(among rendered: [APIObject], _ get: Reader) async throws {
     func pools(_ installation: JSONValue?) -> [JSONValue] {
       installation?["spec"]?["calicoNetwork"]?["ipPools"]?.array ?? []

@@ -37,7 +37,8 @@ struct PresetValues: Sendable {
     }
   }
 
-  /// Creates empty values for a chart that belongs to none of the cluster's presets.
+  /// Reads the preset's values and objects for a chart; both are empty if the chart belongs to none
+  /// of the cluster's presets.
   init(ofChart name: String, in cluster: ClusterSpec) throws {
     guard let preset = cluster.preset(ofChart: name) else { return }
     let variables = ChartValues(of: cluster)
@@ -68,7 +69,8 @@ struct PresetValues: Sendable {
 extension ClusterSpec {
   /// Returns `manifests` and the objects of the presets.
   ///
-  /// A manifest with the same object adds its other fields.
+  /// If a manifest and a preset define the same object, they are merged, and the preset's fields
+  /// win.
   package func presetObjects(addedTo manifests: [APIObject]) throws -> [APIObject] {
     var all = manifests
     for object in try allCharts.flatMap({ try PresetValues(ofChart: $0.name, in: self).objects }) {

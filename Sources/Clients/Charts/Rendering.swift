@@ -55,9 +55,10 @@ enum Rendering {
     return pairs
   }
 
-  /// Returns a Secret as the API server stores it, so that the two can be compared.
+  /// Returns a Secret with `stringData` moved into `data`, as the API server stores it, so that it
+  /// can be compared with the live Secret.
   ///
-  /// A key without a value is an empty text.
+  /// A key without a value becomes an empty string.
   private static func withoutStringData(_ object: APIObject) -> JSONValue {
     guard object.kind == "Secret", let texts = object.content["stringData"]?.object,
       texts.values.allSatisfy({ $0.string != nil || $0 == .null })

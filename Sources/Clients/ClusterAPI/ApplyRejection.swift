@@ -9,7 +9,7 @@ extension ApplyResult.Rejection {
     self.init(status: failure.status ?? 0, message: Self.shortened(failure.why ?? failure.what))
   }
 
-  /// The mistakes that server-side apply reports with HTTP 500 and without a reason.
+  /// The messages of schema errors, which server-side apply reports as HTTP 500 without a `reason`.
   ///
   /// It reports a lost etcd connection in the same way, so only the message tells them apart.
   private static let schemaErrors = [
@@ -30,7 +30,7 @@ extension ApplyResult.Rejection {
     var lines = message.split(separator: "\n").map { $0.drop(while: \.isWhitespace) }
     var field = causes.first?.field ?? unknown
     if !causes.isEmpty {
-      // The other lines of a cause are a diff.
+      // Keep only the first line of each cause; the rest is a diff.
       lines = causes.map { "\($0.field): \($0.text.prefix { $0 != "\n" })"[...] }
     } else if isUntyped, case let errors = lines.compactMap(Self.fromPath), !errors.isEmpty {
       lines = errors.map { $0.dropFirst() }
@@ -56,7 +56,7 @@ extension ApplyResult.Rejection {
     for quote in [", error found in #", ", got &"] {
       if let found = text.firstRange(of: quote) { text.removeSubrange(found.lowerBound...) }
     }
-    // JSON, JSON in quotes, or a struct of Go with the name of its type.
+    // The quoted value may be JSON, JSON in quotes, or a Go struct prefixed with its type name.
     if let start = text.firstRange(of: "Invalid value: "),
       text[start.upperBound...].prefix(while: { $0 != " " }).contains("{"),
       let end = (text.ranges(of: "}: ") + text.ranges(of: "}\": ")).map(\.upperBound).max(),

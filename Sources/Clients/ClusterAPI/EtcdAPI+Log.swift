@@ -8,7 +8,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The log of a member.
+/// Requests about a member's Raft log.
 ///
 /// After every 10,000 entries, etcd 3.6 saves a checkpoint, which it calls a Raft snapshot. At its
 /// next start, it reads only the entries after that. No API request can trigger a checkpoint.
@@ -22,7 +22,8 @@ extension EtcdAPI {
     return line.flatMap { Double($0.dropFirst(metric.count)) }.map { $0 > 0 }
   }
 
-  /// Appends `count` entries to the log of all members, which change neither data nor revision.
+  /// Appends `count` no-op entries to the Raft log of all members; they change neither data nor
+  /// revision.
   package func padLog(by count: Int) async throws {
     let absent = JSONValue.string(Data("/kubewright/nothing".utf8).base64EncodedString())
     // One writer for each connection that the client opens.

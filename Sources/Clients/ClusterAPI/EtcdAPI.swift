@@ -147,7 +147,8 @@ package struct EtcdAPI: Sendable {
     let bytes = JSONValue.object(body).encoded
     var reply = SecureClient.Reply(status: 404, body: [])
     var problem: String?
-    // etcd also answers 404 for a member that it does not know, but then with a message.
+    // Try the next gateway path only after a 404 without an error message: with a message, 404
+    // means that etcd does not know a member.
     for gateway in Self.gateways where reply.status == 404 && problem == nil {
       reply = try await client.send("POST", "\(gateway)/\(method)", body: bytes, deadline: deadline)
       problem = reply.succeeded ? nil : Self.error(in: JSONValue.parse(reply.body))

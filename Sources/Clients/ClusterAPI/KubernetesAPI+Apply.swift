@@ -9,7 +9,7 @@ extension KubernetesAPI {
   /// `present` is the current object, or nil if there is none. `warn` gets the server's warnings
   /// about an object that it accepts.
   ///
-  /// - Throws: `Failure` if the server cannot be reached, or denies an operator of EKS the access.
+  /// - Throws: `Failure` if the server cannot be reached or denies access, as it may on EKS.
   package func apply(
     _ wanted: APIObject,
     at path: String,
@@ -22,7 +22,8 @@ extension KubernetesAPI {
     let dryRun = isDryRun ? "&dryRun=All" : ""
     // Older API servers ignore fieldValidation.
     let query = "?fieldManager=\(ApplySet.manager)&fieldValidation=Strict\(dryRun)"
-    // Keep merging an object that was merged before: the API server would keep removed fields.
+    // An object with the last-applied annotation stays on merge patches, because server-side apply
+    // would not delete the fields that have been removed from it since.
     let method = present.map(LastApplied.isAnnotated) == true ? .merge : method
     let reply: SecureClient.Reply
     switch (method, present) {
@@ -54,7 +55,8 @@ extension KubernetesAPI {
       if !reply.warnings.isEmpty { await warn(reply.warnings) }
       return .applied(answer)
     }
-    // Quotas and policies also answer with 403.
+    // Quotas and admission policies also answer with 403. For the user's objects and ApplySet
+    // members, it is therefore returned as a rejection instead of thrown as an access error.
     if reply.status == 401 || reply.status == 403 && !wanted.isFromUser && !wanted.isMember {
       throw refused("PATCH", path, reply)
     }

@@ -26,8 +26,9 @@ extension KubernetesAPI {
     guard !reply.succeeded, reply.status != 404 else { return nil }
     let answer = JSONValue.parse(reply.body)
     let message = answer?["message"]?.string ?? "HTTP \(reply.status)"
-    // A budget refuses with 429, two budgets with 500, and a namespace that is being deleted or a
-    // webhook with 403. So does a missing permission, which is not transient.
+    // Temporary refusals are 429 (a disruption budget), 500 (two budgets match the pod) and 403 (a
+    // terminating namespace or a webhook). A missing RBAC permission is also 403, but permanent, so
+    // it is recognized by its message.
     guard reply.status != 401, !message.contains("cannot create resource") else {
       throw refused("POST", path, reply)
     }

@@ -52,7 +52,7 @@ extension KubernetesAPI {
         + (rest.isEmpty ? "" : "&continue=\(rest.percentEncoded)")
       let reply = try await settled { try await send("GET", page) }
       if reply.status == 404 { return ([], nil) }
-      // The API server keeps the state of a list for some minutes only.
+      // The continue token expires after a few minutes, so start the list again.
       if reply.status == 410, !rest.isEmpty, restarts < Self.restartLimit {
         items = []
         rest = ""
@@ -83,7 +83,7 @@ extension KubernetesAPI {
 }
 
 extension String {
-  /// The text for a query.
+  /// The text, percent-encoded for a URL.
   package var percentEncoded: String {
     utf8.map { byte in
       switch byte {

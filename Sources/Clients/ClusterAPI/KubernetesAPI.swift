@@ -104,7 +104,7 @@ package struct KubernetesAPI: Sendable {
 
   /// Deletes the object at `path` with its dependents, if it exists.
   package func delete(_ path: String) async throws {
-    // Otherwise the pods of a Job stay.
+    // Without a propagation policy, deleting a Job would orphan its pods.
     let reply = try await send("DELETE", "\(path)?propagationPolicy=Background")
     guard reply.succeeded || reply.status == 404 else { throw refused("DELETE", path, reply) }
   }

@@ -4,7 +4,7 @@ package import Values
 
 /// The fields of a pod that matter when its node is drained or its kubelet restarts.
 package struct NodePod: Sendable, Equatable {
-  /// The object that replaces a pod.
+  /// The controller that owns a pod and recreates it.
   package struct Controller: Sendable, Equatable {
     package let kind: String
     package let uid: String
@@ -22,7 +22,8 @@ package struct NodePod: Sendable, Equatable {
   /// Whether the pod is tied to its node: a static pod or a DaemonSet pod.
   package let isBound: Bool
   package let controller: Controller?
-  /// The UID of its controller; nil for a pod that belongs to its node, or runs to completion.
+  /// The UID of its controller; nil for static pods, DaemonSet pods and pods that run to
+  /// completion.
   package let replicaOf: String?
   /// `NAMESPACE/NAME` of its Deployment, or else of its controller.
   package let workload: String
@@ -49,16 +50,17 @@ package struct NodePod: Sendable, Equatable {
   package let isRunning: Bool
   /// `2026-01-31T12:00:00Z`.
   package let created: String
-  /// The time at which the containers count as stable, having run clearly longer than before their
-  /// last crashes; nil without crashes.
+  /// The time from which the pod no longer counts as crash-looping; nil if it has not crashed.
+  ///
+  /// By then, each container has run 30 s longer than it did before its last crash.
   private let stableAt: Timestamp?
   /// Whether a container has the token of a service account.
   package let mountsToken: Bool
-  /// The claims of its volumes: `NAMESPACE/NAME`.
+  /// The PVCs that it uses, as `NAMESPACE/NAME`.
   package let claims: [String]
   /// Whether its `nodeSelector` names one host.
   package let selectsHost: Bool
-  /// Whether the pod has data that is local to its node.
+  /// Whether the pod has a disk-backed emptyDir volume, whose data is local to its node.
   package let hasLocalData: Bool
   /// The requested CPUs, and memory in bytes.
   package let requests: NodeResources
@@ -145,10 +147,11 @@ package struct NodePod: Sendable, Equatable {
       .reduce(NodeResources()) { $0 + NodeResources($1["resources"]?["requests"]) }
   }
 
-  /// Returns when a container that has crashed counts as stable; the kubelet resets its back-off
-  /// after ten minutes.
+  /// Returns when a container that has crashed counts as stable; nil if its last exit was no crash.
   ///
-  /// One or two longer runs do not count as crashes, because the node may have gone down.
+  /// An exit within 30 s is a crash. A longer run may have ended because the node went down, so it
+  /// counts only after three or more restarts, and only up to ten minutes, when the kubelet resets
+  /// its back-off.
   private static func stableTime(of container: JSONValue) -> Timestamp? {
     func time(_ value: JSONValue?) -> Timestamp? { value?.string.flatMap(Timestamp.init(rfc3339:)) }
     let last: JSONValue? = container["lastState"]?["terminated"]

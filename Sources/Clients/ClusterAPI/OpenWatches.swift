@@ -2,9 +2,10 @@
 
 import Values
 
-/// How many watches API servers have open, of the resources that matter when pods move.
+/// The number of open watches on the API servers, for the resources involved in rescheduling pods.
 ///
-/// A reflector of client-go holds one watch while it works, and none during its backoff.
+/// A client-go reflector holds one watch while it is connected and none during its backoff, so a
+/// lower count means that some client has not reconnected.
 package struct OpenWatches: Sendable, Equatable {
   private var counts: [String: Int] = [:]
 
@@ -28,8 +29,8 @@ package struct OpenWatches: Sendable, Equatable {
         }
         // A gauge's series remains after the last watch closes.
         guard count > 0 else { continue }
-        // An API server watches either Endpoints or EndpointSlices itself, and an upgrade can
-        // change which.
+        // Count both kinds together: an API server itself watches either Endpoints or
+        // EndpointSlices, and an upgrade can change which.
         counts[resource == "endpointslices" ? "endpoints" : resource, default: 0] += count
         hasWatches = true
       }
@@ -58,7 +59,8 @@ package struct OpenWatches: Sendable, Equatable {
 extension KubernetesAPI {
   /// Returns the lines of a gauge, for `OpenWatches`.
   ///
-  /// Metrics are sorted by name, so it leaves most of their megabytes unread.
+  /// Metrics are sorted by name, so it stops reading once it is past the gauge, which skips
+  /// megabytes.
   package func watchMetrics(_ gauge: String) async throws -> [String] {
     let start = Array("\(gauge){".utf8)
     var found: [String] = []

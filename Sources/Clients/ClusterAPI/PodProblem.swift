@@ -45,8 +45,8 @@ package struct PodProblem: Sendable, Equatable {
         message = PullError(message).reason
       case "CrashLoopBackOff":
         let end = container["lastState"]?["terminated"]
-        // The runtime has not seen the container exit, so the host has restarted. containerd says
-        // Unknown, and CRI-O -1.
+        // If the runtime did not see the container exit, the host has rebooted and this is not a
+        // crash. containerd then reports the reason Unknown, and CRI-O the exit code -1.
         guard end?["reason"]?.string != "Unknown", end?["exitCode"]?.integer != -1 else {
           kind = .creating
           message = "its node has restarted and is restarting the pod"
@@ -137,7 +137,8 @@ package struct PodProblem: Sendable, Equatable {
   package var remedy: String {
     switch kind {
     case .image: PullError(message).remedy
-    // The image of the sandbox is the first that a node pulls.
+    // A node pulls the sandbox (pause) image first, so registry problems can appear before any
+    // container is created.
     case .creating where message.contains("failed to pull") || message.contains("pulling image"):
       PullError(message).remedy
     case .crash: "kubectl logs -n \(namespace) \(pod) --previous"

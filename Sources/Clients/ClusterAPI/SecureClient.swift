@@ -96,15 +96,18 @@ package struct SecureClient: Sendable {
     configuration.dnsOverride = [Self.forwardedServer: "127.0.0.1"]
     configuration.timeout = .init(connect: .seconds(5), read: .seconds(60))
     configuration.httpVersion = .http1Only
-    // Lists and metrics have megabytes, and would fill a slow link.
+    // Use compression: lists and metrics are megabytes long, and would saturate a slow link.
     configuration.decompression = .enabled(limit: .size(256 << 20))
     configuration.redirectConfiguration = .disallow
     configuration.connectionPool.retryConnectionEstablishment = false
-    // A connection to a host that has lost its power would only time out, so none is kept for long.
+    // Close idle connections quickly: if the host has lost power, a reused connection hangs until
+    // it times out.
     configuration.connectionPool.idleTimeout = .seconds(3)
-    // Callers limit their requests. A request that waited for a connection here could time out.
+    // Effectively no limit: callers already limit their concurrency, and a request that queued here
+    // for a connection could time out.
     configuration.connectionPool.concurrentHTTP1ConnectionsPerHostSoftLimit = 1024
-    // On macOS, the default group has another TLS library, which takes no client certificates.
+    // On macOS, the default event loop group uses a TLS library that does not accept client
+    // certificates.
     channel = .https(
       HTTPClient(
         eventLoopGroup: MultiThreadedEventLoopGroup.singleton,

@@ -47,7 +47,7 @@ package struct Workload: Sendable, Equatable {
   /// How many pods of any version are ready.
   package let available: Int
   private let created: Int
-  /// How many pods may keep their version.
+  /// How many pods may keep the old version because of a pause, OnDelete or a partition.
   private let exempt: Int
   private let isObserved: Bool
 
@@ -104,13 +104,17 @@ package struct Workload: Sendable, Equatable {
   /// Why its rollout is not complete: `1 of 2 pods are up to date`; nil if it is.
   package var missing: String? { missing(excusing: 0) }
 
-  /// Whether its controller has yet to create pods; older controllers write no status while they fail.
+  /// Whether its controller has yet to create some pods.
+  ///
+  /// A DaemonSet without a current status counts too, because older controllers write no status
+  /// while pod creation fails.
   package var lacksPods: Bool { created < wanted || kind == .daemonSet && !isObserved }
 
-  /// Whether the workload has a ready pod, and lacks only pods that need one of the broken `nodes`.
+  /// Whether the workload has a ready pod, and its rollout is complete except for pods that need
+  /// one of the broken `nodes`.
   ///
-  /// Such a pod is either on a broken node, or anti-affinity keeps it off the other nodes. Each
-  /// `cordoned` node also allows one missing pod of the second kind.
+  /// Such a pod is either on a broken node, or unschedulable because anti-affinity keeps it off the
+  /// other nodes. One such unschedulable pod is allowed for each broken or `cordoned` node.
   package func isComplete(
     _ pods: [JSONValue],
     without nodes: Set<String>,

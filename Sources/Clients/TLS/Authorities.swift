@@ -28,9 +28,10 @@ package struct Authorities: Sendable, Equatable {
     "/etc/pki/ca-trust/extracted/pem/tls-ca-bundle.pem", "/etc/ssl/cert.pem", "/etc/ssl/certs",
   ]
 
-  /// Returns the authorities that a variable names, or else those of the first place with any.
+  /// Returns the CA bundle that one of `variables` names, or else the first of `places` that has
+  /// certificates.
   ///
-  /// OpenSSL and curl also read `SSL_CERT_FILE`, and `SSL_CERT_DIR`, which precedes `places`.
+  /// `SSL_CERT_DIR` is tried before `places`. OpenSSL and curl read it and `SSL_CERT_FILE` too.
   ///
   /// - Throws: `Failure`: `invalidInput` if a variable names an unusable file, `preflight` if there
   ///   are no authorities.

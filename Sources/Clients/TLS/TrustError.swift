@@ -17,7 +17,7 @@ package enum TrustError: Sendable, Equatable {
     if error as? NIOSSLExtraError == .failedToValidateHostname {
       self = .otherName
     } else if case .handshakeFailed(let reason) = error as? NIOSSLError {
-      // The library has the code only in its text.
+      // NIOSSL exposes the error code only in its description.
       guard String(describing: reason).contains("CERTIFICATE_VERIFY_FAILED") else { return nil }
       self = .unsigned
     } else if error is BoringSSLError || error as? NIOSSLError == .failedToLoadCertificate {

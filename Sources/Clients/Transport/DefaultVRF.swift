@@ -2,13 +2,13 @@
 
 /// Reaches the services of a switch whose sshd is in a management VRF.
 ///
-/// A VRF of EOS is a network namespace with the name `ns-NAME`. The services run in the namespaces
-/// of process 1. Source: aristanetworks/goarista, netns/address.go.
+/// On Arista EOS, a VRF is a network namespace named `ns-NAME`. The cluster's services run in the
+/// namespaces of PID 1. Source: aristanetworks/goarista, netns/address.go.
 enum DefaultVRF {
   /// The command prefix that enters the namespaces of the services.
   static let entry: String = "nsenter -t 1 -m -n"
 
-  /// A shell condition: the host is a switch with VRFs, and has the binary of `entry`.
+  /// A shell condition that is true if the host is an EOS switch with VRFs and has nsenter.
   static let isReachable: String =
     "[ -e /etc/Eos-release ] && ls -d /var/run/netns/ns-* >/dev/null 2>&1 "
     + "&& command -v nsenter >/dev/null"

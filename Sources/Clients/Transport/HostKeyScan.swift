@@ -4,7 +4,8 @@ import Platform
 import Subprocess
 import Values
 
-/// Asks a host for its key without a login, for the rules that do not contain the key.
+/// Fetches a host's SSH key without logging in, for when `ssh.hostKey` is a fingerprint or
+/// `accept-new` instead of the key itself.
 struct HostKeyScan: Sendable {
   let arguments: SSHArguments
   let directory: PrivateDirectory

@@ -66,7 +66,8 @@ package struct IdentityFile: Sendable {
     }
     if isShared { return ("other users have access to it", "run: chmod 600 \(file)") }
     guard text.contains("-----END ") else { return ("it is truncated", Self.copyAgain) }
-    // The older formats are read by OpenSSL, which is more lenient.
+    // The remaining checks apply only to OpenSSH's format; OpenSSL reads the older PEM formats and
+    // is more lenient.
     let first = "-----BEGIN OPENSSH PRIVATE KEY-----"
     let last = "-----END OPENSSH PRIVATE KEY-----"
     guard text.contains(first) else { return nil }

@@ -15,10 +15,10 @@ struct RootScript: Sendable, Equatable {
   let body: String
   let parameters: [String]
 
-  /// Reads a complete script from standard input, and runs it with an empty standard input.
+  /// Reads a complete script from standard input, and then runs it with an empty standard input.
   ///
-  /// So no command can read the rest of the script. It arrives as one compound command (`framed`):
-  /// if the end is missing, that is a syntax error, and nothing runs.
+  /// This way, no command can consume the rest of the script. The script arrives as one compound
+  /// command (`framed`), so a truncated one is a syntax error and nothing runs.
   static let script = RootScript(
     body: #"(eval "exec 3<&-; $(cat <&3)") 3<&0 </dev/null"#,
     parameters: []

@@ -27,7 +27,8 @@ extension RootShell {
       )
     }
     defer { try? input.close() }
-    // ssh detects network failures itself. This ends uploads that hang on the host, below 100 kB/s.
+    // ssh detects network failures itself. This deadline only ends uploads that hang on the host,
+    // and allows for rates down to 100 kB/s.
     let deadline = Duration.seconds(600 + size / 100_000)
     let script = RootScript.upload(path: path, digest: digest.hex, mode: mode.description)
 

@@ -101,7 +101,8 @@ struct RootShell: Sendable {
     }
   }
 
-  /// Returns a random mark for our lines, which no script can guess.
+  /// Returns a random token that marks the session's control lines, so that script output cannot
+  /// imitate them.
   private static func token() -> String {
     (0..<2).map { _ in
       let digits = String(UInt64.random(in: .min ... .max), radix: 16)

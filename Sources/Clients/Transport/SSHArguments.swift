@@ -11,7 +11,8 @@ struct SSHArguments: Sendable {
 
   var configFile: String { directory + "/config" }
   var knownHostsFile: String { directory + "/known_hosts" }
-  /// The name is short, because ssh first adds 17 bytes to it, and sun_path has room for 107.
+  /// The control socket's path, kept short because ssh appends 17 bytes while creating it, and
+  /// sun_path has room for only 107.
   var socket: String { directory + "/s" }
   var log: String { directory + "/log" }
 
@@ -90,7 +91,7 @@ struct SSHArguments: Sendable {
     if let user = destination.user { words += ["-l", user] }
     if let file = destination.identityFile { words += ["-i", file, "-o", "IdentitiesOnly=yes"] }
     if let command = destination.proxyCommand {
-      // ssh expands the percent sign.
+      // Escape `%`, which ssh expands in ProxyCommand.
       words += ["-o", "ProxyCommand=" + Shell.command(command).replacing("%", with: "%%")]
     } else if let jump = destination.jump {
       words += ["-J", jump]

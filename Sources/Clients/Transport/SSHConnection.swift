@@ -26,8 +26,8 @@ actor SSHConnection {
   /// Finds the connection to a switch's default VRF; its value is nil on other hosts.
   private var inner: Task<SSHConnection?, any Error>?
 
-  /// The rule that contains the host key; it outlives the connection, so trust on first use happens
-  /// only once.
+  /// The resolved host key, which is kept across reconnects so that trust on first use happens only
+  /// once.
   private var pin: Task<HostKeyRule?, any Error>?
   private let onFirstUse: @Sendable (String) async -> Void
 
@@ -110,8 +110,8 @@ actor SSHConnection {
         task.cancel()
       }
     } catch {
-      // Keep a failed first-use scan: a new host that answers later in the run would be trusted
-      // without appearing in a plan.
+      // Do not retry a failed trust-on-first-use scan: a new host that answered later in the run
+      // would be trusted without its key having appeared in a plan.
       if pin == task, rule != .firstUse || error is CancellationError { pin = nil }
       throw error
     }
@@ -121,7 +121,7 @@ actor SSHConnection {
   private static func prepare(_ destination: SSHDestination, host: String, limits: SSHLimits) throws
     -> (SSHArguments, PrivateDirectory)
   {
-    // ssh ignores included files that are missing.
+    // Check the file here, because ssh silently ignores a missing Include.
     if let file = destination.configFile, !file.hasPrefix("~"), access(file, R_OK) != 0 {
       throw Failure(
         .invalidInput,
@@ -157,7 +157,8 @@ actor SSHConnection {
     while true {
       let (status, diagnosis) = try await start(arguments.master, arguments, directory, host: host)
       if status?.isSuccess == true, let hold = ControlSocket(path: arguments.socket) {
-        // Without free descriptors, swift-subprocess ends this process.
+        // Fail early with a clear error: swift-subprocess aborts this process when it runs out of
+        // file descriptors.
         guard OpenFileLimit.hasRoom(above: hold.descriptor) else {
           throw Failure(
             .unreachable,
@@ -216,7 +217,10 @@ actor SSHConnection {
     return (status, diagnosis)
   }
 
-  /// Returns the connection whose sshd reaches `address` as the host's services do.
+  /// Returns the connection through which to forward to `address`.
+  ///
+  /// On a switch whose sshd is in a management VRF, that is a nested connection into the default
+  /// VRF, where the services run. Otherwise, it is this connection.
   func reaching(_ address: String) async throws -> SSHConnection {
     let arguments = try await connected().arguments
     // SSH connected to that address, so this sshd is in the right namespace.
@@ -259,7 +263,8 @@ actor SSHConnection {
         host: host
       )
       if answer.status?.isSuccess == true {
-        // Concurrent callers share connections only if they get the same port.
+        // Another caller may have forwarded this target meanwhile. Return its port, because callers
+        // share HTTP connections only if they use the same port.
         if let first = forwards[target] { return first }
         forwards[target] = local
         return local
@@ -331,7 +336,8 @@ actor SSHConnection {
 }
 
 extension SSHDestination {
-  /// Returns the destination with links in `directory` for the paths in which ssh would expand `%` or `${`.
+  /// Returns the destination with paths that contain `%` or `${`, which ssh would expand, replaced
+  /// by symlinks in `directory`.
   fileprivate func withPlainPaths(in directory: String) -> Self {
     func plain(_ path: String?, as name: String, suffixes: [String] = [""]) -> String? {
       guard let path, let real = RealPath.of(path) else { return path }

@@ -2,7 +2,8 @@
 
 import Values
 
-/// Explains failures at jump hosts, to which the host's own spec keys do not apply.
+/// Explains failures at jump hosts, to which the target host's SSH settings in the spec do not
+/// apply.
 extension SSHDiagnosis {
   /// The jump host's failure; nil without a jump host, or if the host itself rejected the login.
   ///
@@ -23,7 +24,7 @@ extension SSHDiagnosis {
     details(prefix).last?.split(separator: ": ").first.map(String.init)
   }
 
-  /// A jump host has accepted the login, and cannot connect to the next host.
+  /// The failure of a jump host that accepted the login but cannot connect to the next hop.
   private var forwardingFailure: Failure? {
     guard says("open failed: ") else { return nil }
     if says("administratively prohibited") {
@@ -44,7 +45,8 @@ extension SSHDiagnosis {
     )
   }
 
-  /// This machine resolves and connects to only the first jump host.
+  /// A DNS or connection failure, which must concern the first jump host because this machine
+  /// contacts no other hop directly.
   private var jumpNetworkFailure: Failure? {
     if let name = subject(after: "ssh: Could not resolve hostname ") {
       return unreachable(
@@ -59,15 +61,17 @@ extension SSHDiagnosis {
         "\(advice), or \(Self.correctJump)"
       )
     }
-    // The ssh for the host may give up before the ssh for the jump host does.
+    // The target's ssh process may time out before the jump host's ssh process logs an error. If no
+    // login has succeeded by then, the jump host did not answer.
     guard says("timed out"), details("Authenticated to ").isEmpty else { return nil }
     return unreachable("the jump host does not answer", advice + Self.ifSlow(beyond: limits.login))
   }
 
-  /// If a jump host rejects the login, the ssh for the host behind it gets no greeting.
+  /// A rejected login at a jump host, which the target's ssh process sees as a missing SSH banner.
   private var jumpLoginFailure: Failure? {
     guard says("_exchange_identification: ", "Connection closed by UNKNOWN") else { return nil }
-    // Each hop has its own ssh, and each of those reports its login.
+    // Each hop has its own ssh process that logs its login, so fewer logins than jump hosts means
+    // that a jump host failed.
     guard details("Authenticated to ").count < details("ProxyCommand from ProxyJump").count else {
       return nil
     }

@@ -181,7 +181,8 @@ package struct SSHDiagnosis: Sendable {
     + "and StrictHostKeyChecking in ssh_config has no effect; or: "
 
   private var loginFailure: Failure? {
-    // For an unreachable host, report the connection problem first.
+    // Blame an unreadable key only if the login was denied; for an unreachable host, the connection
+    // problem matters more.
     if says("Permission denied ("),
       let line = lines.first(where: { $0.contains("Identity file ") && $0.contains(" not acc") })
     {

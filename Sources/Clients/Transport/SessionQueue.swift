@@ -7,9 +7,9 @@ import Synchronization
 final class SessionQueue: Sendable {
   private let running = Atomic(0)
 
-  /// How often to try while no other session runs.
+  /// How often to try a refused session while no other session runs.
   ///
-  /// A session that was cancelled ends within a second.
+  /// A cancelled session may still occupy its slot on the host for up to a second.
   private static let attempts = 15
 
   /// Repeats `session` while the host refuses it, for at most `limit`.

@@ -9,7 +9,7 @@ package protocol Transport: Sendable {
   /// The host's name, for errors.
   var host: String { get }
 
-  /// Raises every deadline, and the limits of the connection.
+  /// The lower bound that `--timeout` sets for every script deadline and connection timeout.
   var minimumTimeout: MinimumTimeout { get }
 
   /// Runs `script` as root with the POSIX shell.

@@ -39,7 +39,8 @@ struct Authority: Sendable {
       issuer: subject,
       subject: subject,
       extensions: try Certificate.Extensions {
-        // No intermediate may follow, so a leaf with keyCertSign could still issue nothing.
+        // A path length of 0 forbids intermediate CAs, so even a leaf with keyCertSign could not
+        // issue valid certificates.
         Critical(BasicConstraints.isCertificateAuthority(maxPathLength: 0))
         Critical(KeyUsage(digitalSignature: true, keyCertSign: true, cRLSign: true))
         SubjectKeyIdentifier(hash: key.publicKey)

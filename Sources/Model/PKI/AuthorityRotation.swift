@@ -126,8 +126,9 @@ extension PKIStore {
     try files.commit(new + [.open(PKIPath.next(name, "crt"), certificate.pem)])
   }
 
-  /// Returns the CA that replaces `present`, from the user's directory, where its key stays; nil if there is
-  /// none.
+  /// Returns the user-provided CA certificate that replaces `present`; nil if there is none.
+  ///
+  /// Its key stays in the user's directory.
   private func nextOfUser(
     _ name: AuthorityName,
     in cluster: ClusterSpec,

@@ -18,7 +18,8 @@ package struct CertificateReport: Sendable, Equatable {
     package var authority: AuthorityName
     /// Whole days until it expires; negative after that.
     package var daysLeft: Int
-    /// Compares name and signature; nil if the bundle lacks the CA's certificate.
+    /// Whether issuer name and signature match the CA; nil if the bundle lacks the CA's
+    /// certificate.
     package var isSignedByItsAuthority: Bool?
     package var facts: CertificateFacts
   }

@@ -11,8 +11,9 @@ import Foundation
 extension CredentialStore {
   /// Reads the keys and certificates, and renews the administrator's certificate if it is due.
   ///
-  /// The hosts' certificates may outlive the administrator's by years. No host needs the new
-  /// certificate, so it is not saved. If the CA cannot sign, the stored certificate is used.
+  /// The administrator's certificate may expire years before the hosts' certificates. No host needs
+  /// the renewed certificate, so it is not saved. If the CA cannot sign, the stored certificate is
+  /// used.
   package func loadForLogin(cluster: ClusterSpec) async throws -> PKIOutcome {
     var stored: PKIOutcome = try await load(cluster: cluster)
     if let admin = await renewedAdmin(of: stored.bundle, in: cluster) {

@@ -23,7 +23,8 @@ package protocol CredentialStore: Sendable {
   func trustNew(_ name: AuthorityName, in cluster: ClusterSpec) throws
   func signWithNew(_ name: AuthorityName) throws
   func distrustOld(_ name: AuthorityName) throws
-  /// The CAs that have expired, or with `isReplaced` those that expired before they were replaced.
+  /// Returns the current CAs that have expired, or with `isReplaced` the expired old CAs of a
+  /// rotation in progress.
   func expiredAuthorities(isReplaced: Bool) throws -> [AuthorityName]
 
   // Replacement of CAs whose keys are lost.
@@ -33,7 +34,8 @@ package protocol CredentialStore: Sendable {
   /// Stores the credentials recovered from the hosts. `draft` then makes new CAs, which are trusted
   /// beside the lost ones.
   func takeOver(_ found: RecoveredKeys) throws
-  /// Makes all hosts use certificates of the new CAs.
+  /// Deletes the leaf certificates recovered from the hosts, so that all hosts get certificates
+  /// from the new CAs.
   func removeBorrowedLeaves() throws
   func distrustLostAuthorities() throws
 
@@ -53,7 +55,7 @@ package protocol CredentialStore: Sendable {
 
   // Support for restores; `directory` contains the unpacked backup.
 
-  /// Returns nil if the backup is from another cluster.
+  /// Returns the keys and CAs available for a restore; nil if the backup is from another cluster.
   func heldKeys(withBackup directory: String?) throws -> AvailableKeys?
 
   /// Gives these retired keys to the API servers again, until the next rotation.

@@ -33,7 +33,8 @@ extension PKIStore {
 
   /// Creates a key that API servers use only to decrypt.
   ///
-  /// Its name is unique, because a directory from an old backup reuses the same numbers.
+  /// Its name has a random suffix, because a state directory restored from an old backup would
+  /// reuse key numbers and so give two keys the same name.
   package func addEncryptionKey() throws {
     let number = try (files.numbers(with: ".key") + files.numbers(with: ".new")).max() ?? 0
     let name: String = "key\(number + 1)-\(String(UInt32.random(in: 1 << 28 ... .max), radix: 16))"
@@ -65,10 +66,11 @@ extension PKIStore {
 }
 
 extension EncryptionKey {
-  /// The files of keys that another cluster's API servers use, whose names are part of each stored
-  /// secret.
+  /// Returns the files for keys imported from an existing cluster's API servers.
   ///
-  /// The first key gets the highest number. Later keys never reuse one of these names.
+  /// The keys keep their names, because each stored Secret names the key that encrypted it. The
+  /// first key gets the highest number. Numbers start above any imported `keyN`, so that later keys
+  /// never reuse one of these names.
   static func files(of keys: [EncryptionKey]) -> [NewFile] {
     let named = keys.compactMap { $0.name.hasPrefix("key") ? Int($0.name.dropFirst(3)) : nil }
     let first = min(max(0, named.max() ?? 0), 1 << 20)

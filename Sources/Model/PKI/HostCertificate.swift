@@ -11,7 +11,8 @@ package import Foundation
 
 /// A certificate that the user has made for a host, with its key.
 ///
-/// It is the host's identity elsewhere. For the cluster's own certificates, see `PKIStore`.
+/// It identifies the host to services outside the cluster. For the cluster's own certificates, see
+/// `PKIStore`.
 package struct HostCertificate: Sendable {
   package let credential: Credential
   /// A warning if less than a third of its lifetime is left.

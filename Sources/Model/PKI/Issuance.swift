@@ -6,7 +6,7 @@ package import FoundationEssentials
 package import Foundation
 #endif
 
-/// The clock and the random numbers for new certificates, which tests can fix.
+/// The clock and the random numbers for new certificates, which tests can replace.
 package struct Issuance: Sendable {
   package var now: @Sendable () -> Date
   /// Returns random bytes for serial numbers; keys always use the system's generator.

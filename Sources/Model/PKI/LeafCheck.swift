@@ -12,7 +12,8 @@ import Foundation
 enum LeafCheck {
   /// Returns why `leaf` must be issued again; empty if it is valid.
   ///
-  /// The policies of an external CA may add names and usages, but never groups, which grant rights.
+  /// Extra names and usages are accepted from an external CA, whose policies may add them. Extra
+  /// organizations never are, because Kubernetes treats them as groups, which grant permissions.
   static func faults(
     of leaf: ParsedCertificate,
     saying facts: CertificateFacts,
@@ -64,7 +65,7 @@ enum LeafCheck {
   {
     let wanted: Date = facts.notBefore + Issuance.backdating + Double(minutes) * 60
     let end: Date = min(wanted, authority.certificate.certificate.notValidAfter)
-    // Other signers do not backdate.
+    // Allow for the backdating interval, because other signers do not backdate certificates.
     return abs(facts.notAfter.timeIntervalSince(end)) <= Issuance.backdating + 1
   }
 

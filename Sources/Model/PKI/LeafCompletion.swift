@@ -126,7 +126,8 @@ extension PKIRun {
         if request.keepsNames, authority.key != nil, !Set(request.names).isSubset(of: previous) {
           request.names += previous.filter { !request.names.contains($0) }
         }
-        // Anyone who copied the previous CA's key may have this key too.
+        // After a CA rotation, replace the leaf's key too: anyone who copied the previous CA's key
+        // may also have copied this one.
         needsKey =
           authority.key != nil && present.certificate.publicKey == key.publicKey
           && !present.isSigned(by: authority.certificate.certificate)

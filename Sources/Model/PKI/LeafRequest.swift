@@ -9,9 +9,11 @@ package struct LeafRequest: Sendable, Equatable {
   /// Subject alternative names without duplicates, in order; empty for a pure client.
   package var names: [SubjectName] = []
   package var usages: Set<LeafUsage>
-  /// Whether a certificate with new names keeps the previous names too, until it is renewed.
+  /// Whether a certificate that is reissued with new names keeps its previous names until its next
+  /// renewal.
   ///
-  /// Workers use the previous endpoint until `up` has changed them, after the API servers.
+  /// `up` updates the API servers before the workers, which use the previous endpoint in the
+  /// meantime.
   package var keepsNames: Bool = false
 }
 

@@ -71,7 +71,8 @@ extension PKIParser {
       .map { "authorities/\($0)" }
   }
 
-  /// Returns the certificates of lost CAs that hosts can continue to use.
+  /// Returns the "borrowed" leaves: valid certificates recovered from the hosts and signed by a
+  /// lost CA, which the hosts can continue to use.
   func borrowedLeaves(of cluster: ClusterSpec, at now: Date) throws -> [LeafName: Credential] {
     var signers: [AuthorityName: [Certificate]] = [:]
     for name in AuthorityName.allCases {
@@ -105,7 +106,8 @@ extension PKIBundle {
   package mutating func borrow(_ borrowed: [LeafName: Credential]) {
     leaves.merge(borrowed) { $1 }
     borrowedLeaves = Set(borrowed.keys)
-    // etcd members accept the operator's own certificate only after their restart.
+    // etcd members trust the new CA only after they restart, so the operator uses an API server's
+    // recovered etcd client certificate for now.
     for case (.apiServerEtcdClient, let credential) in borrowed.sorted(by: {
       $0.key.description < $1.key.description
     }) {
@@ -141,7 +143,7 @@ extension PKIStore {
         new.append(.open(PKIPath.lost(name, Digest(of: pem)), pem))
       }
     }
-    // A host with a damaged certificate gets a new one at once.
+    // Skip damaged certificates; their hosts get new ones right away.
     for (name, leaf) in found.leaves {
       guard let certificate = try? ParsedCertificate(pem: Array(leaf.certificate.utf8)),
         let key = leaf.key.flatMap({ SigningKey(pem: $0.reveal()) })

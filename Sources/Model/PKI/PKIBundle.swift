@@ -85,7 +85,7 @@ package struct PKIBundle: Sendable, Equatable {
   /// The digest of the cluster's first CA; nil if that is the current CA.
   private let identity: Digest?
 
-  /// Without arguments it is empty, as for workers of Amazon EKS, which keeps the keys.
+  /// Creates a bundle, which is empty by default, as for EKS workers, whose cluster keys AWS holds.
   package init(
     authorities: [AuthorityName: Credential] = [:],
     leaves: [LeafName: Credential] = [:],

@@ -69,9 +69,10 @@ struct PKIParser: Sendable {
 
   /// The keys of the secrets encryption configuration, the newest first: `key2`, `key1`.
   ///
-  /// The keys of an adopted cluster have names of their own, before a colon.
+  /// A key file may start with `NAME:`, which is how the keys of an adopted cluster keep their
+  /// names.
   ///
-  /// A key that not all servers know yet comes last, because they write with the first.
+  /// A key that not all API servers know yet comes last, because they encrypt with the first key.
   func encryptionKeys() throws -> [EncryptionKey] {
     let paths =
       try files.numbers(with: ".key").sorted(by: >).map { ($0, PKIPath.encryptionKey($0)) }

@@ -47,7 +47,9 @@ package enum PKIProfile {
     return leaves
   }
 
-  /// Returns the lifetime of a new leaf; only the administrator's certificate is given to users.
+  /// Returns the lifetime of a new leaf in minutes.
+  ///
+  /// `hostHours` does not apply to the administrator's certificate, the only one given to users.
   static func minutes(of leaf: LeafName, _ settings: PKISpec) -> Int {
     let hours: Int = (leaf == .admin ? nil : settings.hostHours) ?? settings.leafHours
     return settings.leafMinutes ?? hours * 60
@@ -61,11 +63,14 @@ package enum PKIProfile {
     LeafRequest(name: name, authority: authority, subject: subject, usages: [.client])
   }
 
-  /// The server certificate is also a client's, because etcd's gateway uses it to call its server.
+  /// Returns the server and peer certificates of an etcd member.
   ///
-  /// Members of a cluster that `kubewright adopt` took over compare the address of a new peer with
-  /// its certificate. On switches, that address is not a `nodeIP`, but an address that the previous
-  /// certificate had too.
+  /// The server certificate also allows client authentication, because etcd's gRPC gateway uses it
+  /// to call its own server.
+  ///
+  /// The peer certificate includes the addresses in `extraSANs`, because members of an adopted
+  /// cluster check a new peer's source address against its certificate. On switches, that address
+  /// is not the `nodeIP`, but another address that the previous certificate also listed.
   private static func etcd(_ host: HostSpec, _ cluster: ClusterSpec) -> [LeafRequest] {
     let names: [SubjectName] = [
       .dns(host.name), .dns("localhost"), .address(host.nodeIP), .address(loopback),
@@ -82,7 +87,8 @@ package enum PKIProfile {
       )
     }
     var server = request(.etcdServer(host: host.name), shared)
-    // When all other members leave, their API servers still reach this member by the shared name.
+    // Keep the shared etcd name when all other members are being removed, because their API servers
+    // still reach this member by that name.
     server.keepsNames = true
     return [server, request(.etcdPeer(host: host.name), others)]
   }
@@ -134,7 +140,9 @@ package enum PKIProfile {
   }
 
   private static func kubelet(_ host: HostSpec, _ cluster: ClusterSpec) -> [LeafRequest] {
-    // With such a name, a worker could pose as the API. API servers connect to the node's address.
+    // Leave out a worker's host name if it is also an API server name, because the worker could
+    // then impersonate the API. API servers connect to kubelets by address, so they do not need the
+    // name.
     let hasAPIName: Bool =
       !host.roles.contains(.controlPlane) && apiNames(of: cluster).contains(host.name)
     let node = LeafSubject("system:node:\(host.name)", organizations: ["system:nodes"])

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// The keys and CAs with which a state directory can recognize and decrypt etcd data of any age.
+/// The encryption keys and CAs available to recognize and decrypt current or old etcd snapshots.
 package struct AvailableKeys: Sendable, Equatable {
   /// The names of the encryption keys that API servers currently have.
   package var active: Set<String>
@@ -40,7 +40,8 @@ extension PKIStore {
     let reading = PKIParser(files: files)
     let active: [EncryptionKey] = try reading.encryptionKeys()
     let others: [EncryptionKey] = try (storedKeys() + (backup?.storedKeys() ?? [])).map(\.key)
-    // Earlier versions of Kubewright reused a name after a restore from an old backup.
+    // Exclude names that belong to two different keys: earlier versions of Kubewright reused a name
+    // after a restore from an old backup.
     let ambiguous: [String] = others.filter { key in
       (active + others).contains { $0.name == key.name && $0 != key }
     }.map(\.name)
@@ -62,7 +63,8 @@ extension PKIStore {
       let retired: StoredKey? = own.first { $0.key.name == name }
       guard let key = try (retired ?? backup?.storedKeys().first { $0.key.name == name })?.key
       else { continue }
-      // API servers encrypt with the highest-numbered key.
+      // Give the recalled key a low number so that it only decrypts: API servers encrypt with the
+      // highest-numbered key.
       let number: Int = retired?.number ?? (own.map(\.number).min() ?? 2) - 1
       let text = Sensitive("\(name):\(key.secret.revealText())\n")
       try files.commit([.secret(PKIPath.encryptionKey(number), text)])

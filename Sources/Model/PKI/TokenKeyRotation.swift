@@ -44,7 +44,7 @@ extension PKIStore {
     return try [present.publicKeyPEM] + reading.otherTokenKeys()
   }
 
-  /// Makes a key whose tokens servers accept.
+  /// Creates the next signing key, which API servers trust but do not yet sign with.
   package func addTokenKey(in cluster: ClusterSpec) throws {
     let key = try SigningKey.generate(cluster.pki.algorithm)
     try files.commit([.secret(PKIPath.nextServiceAccountKey, key.pem)])

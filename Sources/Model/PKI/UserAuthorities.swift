@@ -17,7 +17,8 @@ struct UserAuthorities: Sendable {
 
   /// Returns the CAs in the directory; Kubewright creates the others.
   ///
-  /// `present` are the CAs that the cluster uses: after a replacement, the next one.
+  /// `present` are the CAs that the cluster uses. If one matches a `.next` certificate, as it does
+  /// after a rotation, the `.next` files are used.
   /// - Throws: `Failure` (`state`) if there is none, a file is damaged or a certificate is missing.
   func read(present: [AuthorityName: ParsedCertificate]) throws -> [AuthorityName: Entry] {
     var found: [AuthorityName: Entry] = [:]

@@ -29,12 +29,13 @@ package struct Change: Sendable, Equatable, Encodable {
   package var action: Action
   /// A short line without secrets, such as `mode 0644 -> 0600`.
   package var summary: String
-  /// The summary with a release in place of digests; saved plans compare only `summary`.
+  /// The summary with a release version in place of digests; saved plans compare only `summary`.
   package var releaseSummary: String?
   /// How the contents change, unless they are secret.
   package var contents: ContentChange?
   package var reason: String
-  /// The state with which a service would not start after this change.
+  /// State files that must be deleted, because the service would not start with them after this
+  /// change.
   package var staleState: StaleState?
   /// Idempotent statements that run before the change.
   package var preparation: String = ""
@@ -76,10 +77,10 @@ package struct StaleState: Sendable, Equatable {
     self.files = files
   }
 
-  /// The statements that come before the change.
+  /// Shell statements that stop the service and delete its state files before the settings change.
   ///
-  /// After an interruption, the host has either no such files or its previous settings, which the
-  /// next run finds again.
+  /// This order makes an interruption safe: either the files are already gone, or the host still
+  /// has its previous settings, so the next run plans the same change again.
   var removal: String {
     "systemctl stop \(Shell.quote(unit)) && rm -f \(Shell.command(files)) && sync || return 1\n"
   }
@@ -87,8 +88,8 @@ package struct StaleState: Sendable, Equatable {
 
 /// The contents of a file before and after a change.
 ///
-/// Their diff is made when somebody reads it: most plans do not show it, and the new files of a large
-/// cluster have gigabytes.
+/// The diff is computed on demand, because most plans do not show it and the new files of a large
+/// cluster add up to gigabytes.
 package struct ContentChange: Sendable, Equatable, Encodable {
   /// nil for a new file.
   ///
@@ -96,7 +97,7 @@ package struct ContentChange: Sendable, Equatable, Encodable {
   package let old: [UInt8]?
   package let new: [UInt8]
   var path: String
-  /// Whether Kubewright has written `old`, as a text without secrets.
+  /// Whether the diff may show `old` unredacted, because Kubewright wrote it as non-secret text.
   private let showsOld: Bool
 
   package init(old: [UInt8]?, new: [UInt8], path: String, showsOld: Bool = true) {

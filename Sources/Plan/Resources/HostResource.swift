@@ -6,7 +6,7 @@ package import Values
 ///
 /// Conforming types have no side effects: they compare values and return shell text.
 package protocol HostResource: Sendable {
-  /// The first part of its ids.
+  /// The resource kind, which prefixes ids: `file` in `file:/etc/hosts`.
   static var kind: String { get }
   /// Shell functions that `converge` and `removal` call.
   static var functions: [String] { get }
@@ -81,7 +81,9 @@ package struct ApplyContext: Sendable {
   var leavingPackages: [String] = []
   /// The resources that the script creates or updates.
   var changed: Set<ResourceID> = []
-  /// How many binaries have the same digest; a single one may use the cached file itself.
+  /// How many of the binaries to install have each digest.
+  ///
+  /// A binary with a unique digest may hard-link the cached file instead of copying it.
   var digestUses: [Digest: Int]
   /// The binaries that the host stores once under several names.
   var sharedBinaries: [Digest: SharedBinary] = [:]

@@ -12,10 +12,11 @@ package struct Manifest: Sendable, Equatable {
   /// Returns the first line: the format, its version and the name of the cluster.
   package static func header(cluster: String) -> String { "\(format) \(Token.encode(cluster))" }
 
-  /// Every Kubewright version refuses hosts whose manifest has another number.
+  /// The manifest's format version; Kubewright refuses hosts whose manifest has a different one.
   ///
-  /// A higher number keeps older versions away from hosts with files or settings that they must not
-  /// remove. A new kind of resource does that without it.
+  /// Raise the number to lock older Kubewright versions out of hosts with files or settings that
+  /// they must not remove. A new resource kind needs no new number, because older versions already
+  /// refuse manifests with unknown kinds.
   private static let format = "kubewright-manifest 1"
 
   /// Reads a manifest; the text is empty if the host has none.

@@ -21,7 +21,8 @@ enum PreviousText {
     observed.content.map { Digest(of: $0).hex == observed["seal"] } ?? false
   }
 
-  /// Returns the statement that follows a change of `resource`; empty if it has no text.
+  /// Returns the statement that updates the seal after `resource` changes; empty unless it is a
+  /// file or a managed block.
   static func sealing(_ resource: Resource) -> String {
     let file = Shell.quote(seal(of: resource.id))
     func write(_ digest: Digest) -> String { "echo \(digest.hex) >|\(file) || return 1\n" }
@@ -34,7 +35,10 @@ enum PreviousText {
     }
   }
 
-  /// Returns `old` without anything that `new` does not have too, except for the names of flags.
+  /// Returns `old` with every line redacted that is not also in `new`.
+  ///
+  /// A redacted line keeps its setting's name if that is a command-line flag or also occurs in
+  /// `new`.
   static func hiding(_ old: [UInt8], besides new: [UInt8]) -> [UInt8] {
     let known = Set(new.split(separator: 0x0A, omittingEmptySubsequences: false))
     let names = Set(known.compactMap(name))

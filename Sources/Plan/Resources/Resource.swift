@@ -29,7 +29,7 @@ package indirect enum Resource: Sendable, Equatable {
   case etcdData(EtcdData)
   case flashImage(FlashImage)
 
-  /// The value of the kind's type.
+  /// The wrapped resource.
   package var body: any HostResource {
     switch self {
     case .file(let value): value
@@ -60,13 +60,14 @@ package indirect enum Resource: Sendable, Equatable {
   }
 
   package var id: ResourceID {
-    // Most are files, and `body` would copy them.
+    // Fast path: most resources are files, and `body` would copy them.
     if case .file(let file) = self { file.id } else { body.id }
   }
 
   package var reason: String { body.reason }
 
-  /// Returns the resource with what a host may keep of its present state.
+  /// Returns the resource with the host's current contents and mode, if `File.previous` and
+  /// `File.previousMode` accept them.
   package func keeping(_ observed: Observation?) -> Resource {
     if case .file(let file) = self, !file.previous.isEmpty || file.previousMode != nil {
       .file(file.keeping(observed))

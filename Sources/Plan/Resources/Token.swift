@@ -71,7 +71,8 @@ extension String {
   /// The words of a line.
   var words: [String] { parts(between: UInt8(ascii: " ")).filter { !$0.isEmpty } }
 
-  /// Each host sends hundreds of lines, and the views of a string are slow at splitting them.
+  /// Splits the raw UTF-8 bytes, because each host sends hundreds of lines and `String` views split
+  /// slowly.
   private func parts(between separator: UInt8) -> [String] {
     var text = self
     return text.withUTF8 { bytes in

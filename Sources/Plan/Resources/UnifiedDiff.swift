@@ -6,7 +6,8 @@ import Values
 package enum UnifiedDiff {
   /// The number of unchanged lines around a difference.
   private static let context = 3
-  /// With more pairs of lines, the output replaces the whole changed part.
+  /// The limit on old lines times new lines, above which the diff shows the whole changed region as
+  /// replaced instead of comparing it.
   private static let pairLimit = 4_000_000
   /// The maximum number of lines.
   private static let lineLimit = 2000

@@ -66,7 +66,7 @@ struct ArtifactsCheckCommand: ConsoleCommand {
       "\(count(.found)) found, \(count(.differs)) with a different digest, \(count(.missing)) "
         + "missing, \(count(.unknown)) could not be checked"
     )
-    // Nodes pull images by their tags, so another digest does not stop them.
+    // Nodes pull images by tag, so an image with a different digest is a failure only with --all.
     let refused: Int = results.count { $0.state == .differs && (all || !$0.name.contains(":")) }
     guard count(.missing) + count(.unknown) + refused == 0 else {
       throw ExitCode(1)

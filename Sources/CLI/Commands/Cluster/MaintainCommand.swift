@@ -60,7 +60,8 @@ struct MaintainCommand: ConsoleCommand {
         if await loop.hasErrors { throw ExitCode(1) }
         return
       } catch {
-        // Without a passphrase, only an operator can provide the state.
+        // Keep retrying, unless there is neither state nor a passphrase to pull the shared state
+        // with: only an operator can fix that.
         guard !once, !Task.isCancelled, secret != nil || served != nil else { throw error }
         await console.log("error: \(error)")
         try await Task.sleep(for: .seconds(10))

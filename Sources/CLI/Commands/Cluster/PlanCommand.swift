@@ -103,7 +103,8 @@ struct PlanCommand: AsyncParsableCommand {
         }
         plan.warnings += pool.lines + pool.notes.map(\.text)
       }
-      // A plan with changes may itself resolve the leftovers.
+      // Leftovers fail the command only if the plan is empty, because applying changes may resolve
+      // them.
       let meetsDamage =
         plan.meetsDamage || detailedExitcode && plan.isEmpty && !plan.leftovers.isEmpty
       if !host.isEmpty { plan = plan.part(of: host) }

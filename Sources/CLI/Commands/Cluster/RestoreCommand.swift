@@ -168,7 +168,7 @@ struct RestoreCommand: ConsoleCommand {
       guard dryRun else {
         let outcome = try await operation.run { try await console.agrees(to: $0, yes) }
         if case .applied = outcome, let secret, let directory, try session.state.shared() == nil {
-          // An error would make people repeat a restore that has succeeded.
+          // Only warn on failure: an error would make people repeat a restore that has succeeded.
           do { try await SharedState(session).resume(from: directory, passphrase: secret) } catch {
             await console.say("warning: you still need to run `kubewright state share`: \(error)")
           }

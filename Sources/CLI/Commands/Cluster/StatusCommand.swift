@@ -77,7 +77,8 @@ struct StatusCommand: ConsoleCommand {
         let (hosts, findings) = try await operation.run()
         await console.out(try text(hosts, findings), replacing: watch)
         try await console.requireOutput()
-        // A download site must not get a request every five seconds.
+        // Look up the release only once, so that --watch does not query the download site every
+        // five seconds.
         if release == nil, !onlyFindings { release = await operation.release(hosts) }
         var notes: [String] = hosts.compactMap(\.rebootNote) + (release?.notes(at: .now()) ?? [])
         if let safety = hosts.first?.safety { notes.append(safety.text) }

@@ -51,7 +51,8 @@ struct SupportBundleCommand: ConsoleCommand {
         try await write(session, console)
       }
     } catch is Failure where !hasSession {
-      // If EKS cannot report the release, only the plan is missing.
+      // If EKS cannot report its Kubernetes version, retry without it; the bundle then lacks only
+      // the plan.
       try await arguments.spec.session(console, needsRelease: false, addresses: .available) {
         try await write($0, console)
       }

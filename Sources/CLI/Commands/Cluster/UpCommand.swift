@@ -49,7 +49,8 @@ struct UpCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
     try await arguments.spec.session(console, showsWarnings: true, isUp: true) { session in
-      // A saved plan admits no new machines to open groups, and spec edits must be applied first.
+      // Update the members of open groups first, unless spec edits are pending, which must be
+      // applied before that. With a saved plan, no new machines are admitted at all.
       let pool: PoolOperation = arguments.spec.pool(session, console)
       var early: Result<Void, Incomplete>?
       if saved == nil, pool.isReady {
@@ -61,7 +62,8 @@ struct UpCommand: ConsoleCommand {
         } catch let error as Incomplete { early = .failure(error) }
       }
       try await pool.withMembers { current in
-        // A dead host or a failed check must not keep machines from joining.
+        // Defer these errors, so that a dead host or a failed check does not keep machines from
+        // joining.
         var failure: (any Error)?
         do { try await apply(saved, current, console) } catch let error
           where error is Incomplete || error is ChecksFailed

@@ -47,9 +47,10 @@ enum Completions {
     }
   }
 
-  /// Returns the keys of one level.
+  /// Returns the spec keys that complete `prefix` at its nesting level.
   ///
-  /// A single match comes with its keys, so the shell adds no space.
+  /// If only one key matches, its child keys are offered too, so that the shell does not end the
+  /// word with a space.
   private static func keys(startingWith prefix: String) -> [String] {
     func depth(_ path: String) -> Int { path.count { $0 == "." } }
     let all: [String] = SpecKey.file.paths.filter { $0.hasPrefix(prefix) }

@@ -7,8 +7,9 @@ enum FittedTable {
 
   /// Returns the table, whose first row is the heading.
   ///
-  /// If it is too wide, the columns named in `oftenEqual` that have one value move below it. Then
-  /// the last column breaks between words. If that fails, the last cells move below each row.
+  /// If it is too wide, each column in `oftenEqual` whose rows all have the same value is replaced
+  /// by one line below the table. If that is not enough, the last column is word-wrapped. As a last
+  /// resort, the last cells of each row move to lines below it.
   static func text(_ rows: [[String]], columns: Int?, oftenEqual: [String] = []) -> String {
     let whole: String = table(rows)
     guard let columns, width(of: whole) > columns, let heading = rows.first, heading.count > 1,

@@ -25,12 +25,13 @@ enum LineBreaks {
     }.joined(separator: "\n")
   }
 
-  /// Returns the lines of a plan, each with its breaks.
+  /// Returns the lines of a plan, each wrapped to `columns`.
   ///
-  /// Diffs are indented by eight, and get none.
+  /// Diff lines, which are indented by eight spaces, are never wrapped.
   static func plan(_ text: String, columns: Int?) -> [String] {
     guard let columns else { return lines(of: text) }
-    // The planner has already broken long lists of steps, for a wider page.
+    // The planner has already wrapped long lists of steps at a greater width, so rejoin those lines
+    // before wrapping them.
     var groups: [[String]] = []
     for line in lines(of: text) {
       if indent(of: line) == 6, let last = groups.last?.last, last.hasSuffix(","),
@@ -76,8 +77,10 @@ enum LineBreaks {
 
   static func indent(of line: String) -> Int { line.prefix { $0 == " " }.count }
 
-  /// Joins a command in parentheses, or one that ends the line: a partly copied command could do
-  /// something else.
+  /// Joins the words of a command in parentheses or at the end of a line, so that it is not
+  /// wrapped.
+  ///
+  /// A user who copied only part of a command could run something unintended.
   private static func joiningCommands(_ words: [String]) -> [String] {
     var parts: [String] = []
     var rest: ArraySlice<String> = words[...]

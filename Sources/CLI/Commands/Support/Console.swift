@@ -21,7 +21,8 @@ actor Console {
   /// Why a result could not be written.
   private var outputError: (any Error)?
   private var lastLogged = ContinuousClock.now
-  /// The current activity, for a log file; the next permanent line ends it.
+  /// The current activity, which `breakSilence` logs when there is no terminal; the next permanent
+  /// line clears it.
   private var activity: String?
 
   /// The longest gap between log lines; a longer gap makes the run appear to hang.
@@ -46,10 +47,11 @@ actor Console {
     redraw()
   }
 
-  /// Records the current activity for `breakSilence`; on a terminal, it replaces an outdated status
+  /// Records the current activity for `breakSilence`, or on a terminal updates an existing status
   /// line.
   ///
-  /// It begins no status line, because ssh may ask a question while it connects.
+  /// It never starts a status line, which could overwrite a prompt that ssh shows while it
+  /// connects.
   func continues(_ text: String) {
     if !live {
       activity = text
@@ -209,9 +211,10 @@ actor Console {
     control(TerminalText.escape(text, keepingLines: true), descriptor)
   }
 
-  /// Writes text that may control the terminal.
+  /// Writes text without escaping terminal control sequences.
   ///
-  /// A log that cannot be written must not end a run in the middle of its changes.
+  /// Write errors are not thrown, because an unwritable log must not abort a run in the middle of
+  /// its changes.
   private func control(_ text: String, _ descriptor: Int32) {
     do { try Terminal.write(text, to: descriptor) } catch {
       if descriptor == STDOUT_FILENO { outputError = error }

@@ -28,7 +28,8 @@ struct DiagnosedError: Error {
   let error: any Error
   let findings: [Finding]
 
-  /// The findings; without any, a next step unless the error has a remedy.
+  /// The findings as text; if there are none, a suggested next step, unless the error has its own
+  /// remedy.
   var text: String {
     guard findings.isEmpty else { return findings.text }
     let nothing: String = "the diagnosis found no further cause"

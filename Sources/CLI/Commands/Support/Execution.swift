@@ -50,7 +50,7 @@ func execute<Result: Sendable>(
   }
   let heartbeat = Task { await console.breakSilence() }
   defer { heartbeat.cancel() }
-  // The report shows the same result as the last line.
+  // Record the same result for `kubewright report` as the last line of output shows.
   func end(_ result: String, isGood: Bool, cause: String? = nil) async {
     let line: String? = runName.map { "\($0) \(result)" }
     if let line { await CommandRun.current?.end(line, isGood: isGood, cause: cause) }

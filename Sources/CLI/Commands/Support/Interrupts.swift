@@ -29,7 +29,7 @@ final class Interrupts: Sendable {
       let source = DispatchSource.makeSignalSource(signal: number, queue: interrupts.queue)
       source.setEventHandler {
         if number == SIGINT { interrupts.noteKey() } else { interrupts.endSoon() }
-        // Cancelling runs handlers, which may take their time.
+        // Cancel on another queue, because slow cancellation handlers would block further signals.
         DispatchQueue(label: "cancel").async { work.cancel() }
       }
       source.resume()
@@ -59,7 +59,8 @@ final class Interrupts: Sendable {
     _exit(130)
   }
 
-  /// Writes without the console, which may be waiting for a thread or a reader.
+  /// Writes directly to standard error, because the console may be waiting for a free thread or
+  /// blocked on a full pipe.
   private static func say(_ text: String) {
     var errors = pollfd(fd: STDERR_FILENO, events: Int16(POLLOUT), revents: 0)
     guard poll(&errors, 1, 0) > 0 else { return }

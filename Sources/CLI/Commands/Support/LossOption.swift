@@ -2,7 +2,7 @@
 
 import ArgumentParser
 
-/// The option of the commands that timers and pipelines run.
+/// The `--no-destroy` option, for commands that timers and pipelines run.
 struct LossOption: ParsableArguments {
   @Flag(help: "Refuse a plan that wipes a host, deletes data, strands a volume, or shrinks etcd.")
   var noDestroy = false

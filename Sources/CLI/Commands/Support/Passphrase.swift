@@ -43,7 +43,8 @@ struct PassphraseOptions: ParsableArguments {
 
   private func read(_ prompt: String) throws -> Sensitive {
     if let passphraseFile {
-      // Existing backups can have any bytes in their passphrase.
+      // Read raw bytes without validating them, because existing backups can have any bytes in
+      // their passphrase.
       let bytes = try UserFile.bytes(
         passphraseFile,
         limit: .smallFile,

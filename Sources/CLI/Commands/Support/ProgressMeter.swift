@@ -16,7 +16,8 @@ struct ProgressMeter: Sendable {
   var text: String {
     if let unit { return "\(done) of \(total) \(unit) done" }
     let percent = "\(Int(share * 100)) %"
-    // Early estimates are unreliable, and verification and unpacking follow the last bytes.
+    // Show no time estimate at the start, when it is unreliable, or near the end, when verification
+    // and unpacking still follow.
     guard let elapsed, elapsed >= .seconds(2), share >= 0.02, share < 0.95 else { return percent }
     let left = elapsed * ((1 - share) / share)
     return "\(percent), \(left.components.seconds + 1) s left"

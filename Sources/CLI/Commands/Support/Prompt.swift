@@ -24,7 +24,7 @@ enum Prompt {
     tcsetattr(STDIN_FILENO, TCSAFLUSH, &hidden)
     defer {
       tcsetattr(STDIN_FILENO, TCSAFLUSH, &before)
-      // The terminal did not show the user's own line feed, either.
+      // With echo off, the terminal did not show the user's newline, so print one.
       _ = write(STDERR_FILENO, "\n", 1)
     }
     return try answer().map { Sensitive($0) }
@@ -32,7 +32,7 @@ enum Prompt {
 
   /// Reads a line from standard input.
   ///
-  /// After Ctrl-C the callers clean up: some have unpacked keys by then.
+  /// Ctrl-C throws instead of exiting, so that callers can clean up, for example unpacked keys.
   /// - Throws: `CancellationError`.
   static func answer() throws -> String? {
     var input = pollfd(fd: STDIN_FILENO, events: Int16(POLLIN), revents: 0)

@@ -104,10 +104,10 @@ struct SpecOptions: ParsableArguments {
 
   /// Reads the spec, and runs `body` with its cluster.
   ///
-  /// `needsRelease`: whether to choose a Kubernetes release if the spec names none.
-  /// `showsWarnings`: whether to print warnings about the spec. `diagnoses`: whether errors end
-  /// with the findings. `onlyReads`: whether the spec that was applied last is used if the hosts
-  /// cannot be decrypted. `isUp`: whether the findings after an error must not advise `up`.
+  /// With `needsRelease`, it chooses a Kubernetes release if the spec names none. With
+  /// `showsWarnings`, it prints warnings about the spec. With `diagnoses`, errors are followed by a
+  /// diagnosis of the cluster, which does not suggest running `up` if `isUp` is set. With
+  /// `onlyReads`, it falls back to the last applied spec if the file of hosts cannot be decrypted.
   func session<Result: Sendable>(
     _ console: Console,
     needsRelease: Bool = true,
@@ -136,7 +136,8 @@ struct SpecOptions: ParsableArguments {
 
   /// Runs `body` with the spec that the user last confirmed, without its manifests and charts.
   ///
-  /// A service that `isUnattended` prefers the files in the shared state to those beside the spec.
+  /// With `isUnattended`, as in `kubewright maintain`, files that the spec names are read from the
+  /// shared state if possible, instead of from the spec's directory.
   func agreedSession<Result: Sendable>(
     _ console: Console,
     isUnattended: Bool = false,

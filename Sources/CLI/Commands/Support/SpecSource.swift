@@ -14,7 +14,7 @@ import Foundation
 
 /// Reads a spec from its file, with its bases and its file of hosts.
 struct SpecSource {
-  /// A spec with absolute paths, and a text of it that needs no other spec and no file of hosts.
+  /// A spec with absolute paths, and its self-contained text with base specs and hosts merged in.
   typealias Loaded = (spec: ClusterSpec, text: String)
 
   let path: String
@@ -42,7 +42,8 @@ struct SpecSource {
     SpecReader.read(text: text, file: path, hosts: hosts) { written in
       let file: String = resolved(written)
       var status: stat = stat()
-      // A base is read more than once, and also during shell completion.
+      // Reject pipes and devices: a base spec is read more than once, and also during shell
+      // completion.
       if stat(file, &status) == 0, status.st_mode & S_IFMT != S_IFREG {
         throw Failure(.invalidInput, "it is not a regular file")
       }
@@ -128,7 +129,8 @@ struct SpecSource {
     do {
       return try await read(text, console, showsWarnings: false).spec.name
     } catch {
-      // Several specs can share a directory, so the only state may be that of another cluster.
+      // Several specs can share a directory, so even a single state directory may belong to another
+      // cluster. Assume that it is the right one only if no name can be read from the spec.
       let written: String? = SpecReader.clusterName(in: text)
       let isClear: Bool = written == nil && names.count == 1
       guard let name = names.first(where: { isClear || $0 == written }) else { throw error }

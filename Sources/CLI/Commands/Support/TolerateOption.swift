@@ -2,7 +2,7 @@
 
 import ArgumentParser
 
-/// The option of the commands that change hosts or workloads one after another.
+/// The `--tolerate` option, for commands that change hosts or workloads one after another.
 struct TolerateOption: ParsableArguments {
   @Option(
     name: .customLong("tolerate"),

@@ -34,7 +34,8 @@ extension AWSContext {
       } else {
         try await credentials.current()
       }
-    // The control plane sends the token's request itself, and accepts only STS's own names.
+    // The token is a presigned STS request that the EKS control plane sends. EKS accepts only the
+    // standard STS host names, not those of VPC endpoints.
     let own = Service.sts.ownEndpoint(in: region, system.environment)
     return EKSToken(
       cluster: cluster,

@@ -39,7 +39,7 @@ extension AWSContext {
 extension AWSContext {
   /// Returns our AWS identity and, on an instance, its profile and role.
   ///
-  /// A missing value is a finding with a reason, not an error.
+  /// A value that cannot be determined does not throw; its `Finding` gives the reason.
   ///
   /// - Throws: `CancellationError`.
   package func identity() async throws -> [ClusterDiscovery.Finding] {

@@ -163,14 +163,16 @@ struct ClusterSearch {
     return ClusterDNS(host: address, vpcNetworks: instance?.vpcNetworks ?? [])
   }
 
-  /// Notes EC2's private DNS name, or the host name in metadata if EC2 refuses the request.
+  /// Records the node name: EC2's private DNS name, or the host name in metadata if EC2 refuses the
+  /// request.
   ///
   /// EKS maps nodes to system:node:{{EC2PrivateDNSName}}. The node authorizer rejects other names.
   private mutating func noteNodeName(_ instance: InstanceFacts?, _ region: Region) async throws {
     guard let instance else { return }
     let hostname = instance.localHostname.map(Self.firstName)
     let source = "instance metadata (local-hostname)"
-    // A spec with all values avoids a request for each node.
+    // If the spec gives the endpoint and the CA, and the host name is EC2's default, skip the EC2
+    // request that each node would otherwise make.
     if known.endpoint != nil, known.certificateAuthority != nil, let hostname,
       PrivateDNSName.isDefault(hostname, in: region.name)
     {

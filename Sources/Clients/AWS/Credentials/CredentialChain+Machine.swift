@@ -91,7 +91,8 @@ extension CredentialChain {
     return token
   }
 
-  /// Allows plain HTTP only for the local addresses in the SDKs' list.
+  /// Whether credentials may be fetched from `endpoint`: over HTTPS, or over plain HTTP from the
+  /// local addresses that the AWS SDKs allow.
   private static func mayHoldCredentials(_ endpoint: Endpoint) -> Bool {
     if endpoint.scheme == "https" { return true }
     if IPAddress(endpoint.host)?.isLoopback == true { return true }

@@ -55,7 +55,8 @@ extension CredentialChain {
     return try Credentials(checking: id, secret: secret, token: token, origin: origin)
   }
 
-  /// Assumes a role with a token file; each variable takes precedence over the profile's key.
+  /// Assumes a role with a web identity token file; environment variables override profile
+  /// settings.
   private func webIdentity(
     _ keys: [String: String],
     _ variables: [String: String]
@@ -85,7 +86,8 @@ extension CredentialChain {
     )
   }
 
-  /// `chain` ends with the profile itself.
+  /// Assumes the role of a profile; `chain` lists the profiles visited so far, ending with this
+  /// one.
   private func role(
     _ arn: String,
     _ keys: [String: String],

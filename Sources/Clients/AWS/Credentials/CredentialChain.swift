@@ -89,7 +89,8 @@ package struct CredentialChain: Sendable {
       return try Credentials(checking: id, secret: keys["awssecretkey"] ?? "", origin: path)
     }
     for path in ["/etc/boto.cfg", "~/.boto"].map({ system.path(in: "BOTO_CONFIG", or: $0) }) {
-      // Other programs own these files, so a damaged one must not hide the instance's role.
+      // Ignore parse errors: other programs own these files, and a damaged one must not stop the
+      // search before it reaches the instance role.
       let keys = try? system.sections(of: path).first { $0.name == "Credentials" }?.values
       if let found = try Self.keys(in: keys, origin: path) { return found }
     }

@@ -25,7 +25,7 @@ struct INIFile: Sendable, Equatable {
 
   /// All other sections inherit the keys of this one.
   private static let inherited = "DEFAULT"
-  /// Limits the copies of inherited keys.
+  /// A size limit on `[DEFAULT]` times the number of sections, because each section gets a copy.
   private static let mostValues = 1_000_000
 
   /// Parses a file.

@@ -11,11 +11,12 @@ import Foundation
 
 /// Runs a `credential_process`, or the AWS CLI.
 enum ProcessOutput {
-  /// Counts the credential processes among this process's ancestors, which may call Kubewright
-  /// again through kubectl.
+  /// The environment variable that counts nested credential processes.
+  ///
+  /// It detects loops: a credential process may run kubectl, which calls Kubewright again.
   private static let depthVariable = "KUBEWRIGHT_CREDENTIAL_DEPTH"
   private static let deepest = 3
-  /// Enough for a person to sign in or to enter a code.
+  /// The timeout, long enough for a person to sign in or to enter a code.
   private static let minutes = 5
 
   /// Runs a command and returns its standard output; standard error appears only in a failure.
@@ -64,7 +65,8 @@ enum CommandLineWords {
     var words: [String] = []
     var word: String?
     var quote: Unicode.Scalar?
-    // A quote and a combining mark after it are one Character.
+    // Iterate over Unicode scalars, because a quote followed by a combining mark is a single
+    // Character.
     var scalars = text.unicodeScalars[...]
     while let scalar = scalars.popFirst() {
       if let open = quote {

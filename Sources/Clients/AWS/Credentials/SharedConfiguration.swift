@@ -4,7 +4,8 @@ import Values
 
 /// The profiles in ~/.aws/config and ~/.aws/credentials.
 package struct SharedConfiguration: Sendable, Equatable {
-  /// The keys of each profile in one file; an access key cannot be spread over both.
+  /// The settings of each profile, kept per file because an access key ID and its secret must come
+  /// from the same file.
   private(set) var inConfigFile: [String: [String: String]] = [:]
   private(set) var inCredentialsFile: [String: [String: String]] = [:]
   /// The keys of each profile; the credentials file takes precedence.
@@ -20,9 +21,9 @@ package struct SharedConfiguration: Sendable, Equatable {
 
   /// How the user chose the profile.
   enum Choice: Sendable {
-    /// The profile must exist, and credentials in the environment do not count.
+    /// With `--profile`: the profile must exist, and credentials in the environment are ignored.
     case option
-    /// The profile must exist.
+    /// With an environment variable: the profile must exist.
     case variable
     case unnamed
   }

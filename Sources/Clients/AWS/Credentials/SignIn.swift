@@ -13,7 +13,7 @@ struct SignIn: Error {
   }
 
   let method: Method
-  /// The profile with the setting, which may be a source of the chosen one.
+  /// The profile that requires the sign-in, which may be a `source_profile` of the chosen one.
   let profile: String
 
   /// Returns the command that prints the credentials of the chosen profile.

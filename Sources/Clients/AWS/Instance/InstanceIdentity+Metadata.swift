@@ -14,7 +14,7 @@ extension InstanceIdentity {
   /// - Throws: `Failure` if the service does not answer, or lacks something that a node needs.
   package init(_ metadata: InstanceMetadata) async throws {
     let found = try await InstanceFacts(metadata)
-    // These values become part of paths and files.
+    // Validate these values, because they end up in paths and files.
     func word(_ text: String?, _ name: String) throws -> String {
       guard let text, Self.isHostname(text) else {
         throw Failure(.preflight, "the instance metadata has no usable \(name)", why: text)
@@ -31,7 +31,7 @@ extension InstanceIdentity {
       region: try word(found.region?.name, "placement/region"),
       address: address,
       ipv6Address: found.ipv6Address,
-      // With several domains in the DHCP options there are several names.
+      // local-hostname lists one name for each domain in the VPC's DHCP options; use the first.
       hostname: try word(
         found.localHostname?.split(separator: " ").first.map(String.init),
         "local-hostname"

@@ -177,10 +177,10 @@ package actor InstanceMetadata {
     }
   }
 
-  /// Finds out whether the service is absent, or only does not answer token requests.
+  /// Finds out whether the service is absent, or only fails to answer token requests.
   ///
-  /// In the latter case the service is slow, or the response exceeds the hop limit. Only a longer
-  /// wait can tell.
+  /// In the latter case, either the service is slow or the token response exceeds the IP hop limit.
+  /// Only a longer wait can tell these apart, so the token timeout is doubled.
   private func probeWithoutToken() async throws -> Attempt? {
     do {
       let reply = try await send(HTTPRequest("GET", endpoint, path: "/latest/meta-data/"))

@@ -28,8 +28,8 @@ package struct MaxPods: Sendable, Equatable {
 
   /// Whether to apply Kubernetes' tested limits: 110 pods, or 250 above 30 vCPUs.
   package enum Cap: String, Sendable, CaseIterable {
-    /// Only with prefix delegation. Without it, EKS's own nodes have no cap either, and the
-    /// addresses are nearly always the lower limit.
+    /// Caps only with prefix delegation. Without it, EKS's own nodes have no cap either, and a node
+    /// nearly always runs out of addresses before it reaches the cap.
     case automatic
     case always
     case never

@@ -140,7 +140,7 @@ struct NetworkExchange: Exchange {
     configuration.proxy = proxy.map {
       .server(host: $0.host, port: $0.port ?? ($0.scheme == "https" ? 443 : 80))
     }
-    // On macOS, the default group has another TLS library, which cannot read files of authorities.
+    // On macOS, the default event loop group uses a TLS library that cannot read CA bundle files.
     return HTTPClient(
       eventLoopGroup: MultiThreadedEventLoopGroup.singleton,
       configuration: configuration

@@ -26,7 +26,7 @@ package struct RetryPolicy: Sendable, Equatable {
 
   /// Returns the wait after this attempt, counted from 1, or nil to give up.
   ///
-  /// `asked` is the server's Retry-After, which counts up to `cap`.
+  /// `asked` is the server's Retry-After, which is honored up to `cap`.
   func wait(
     after attempt: Int,
     since start: Duration,

@@ -65,7 +65,7 @@ private struct XMLReader {
     self.bytes = bytes
   }
 
-  /// AWS's responses have about ten levels.
+  /// The maximum nesting depth; AWS's responses have about ten levels.
   private static let deepest = 64
 
   private static let entities: [String: Character] = [

@@ -28,7 +28,8 @@ package struct EC2: Sendable {
   /// - Throws: `ServiceError`, `Failure`.
   package func instances(_ ids: [String]) async throws -> [Instance] {
     var found: [Instance] = []
-    // A filter takes 200 values. Unlike a list of IDs, a filter may contain unknown IDs.
+    // Use a filter, which takes up to 200 values, because a plain list of IDs fails the whole
+    // request if one ID is unknown.
     for chunk in ids.chunks(of: 200) {
       let values = chunk.enumerated().map {
         HTTPRequest.Field("Filter.1.Value.\($0.offset + 1)", $0.element)

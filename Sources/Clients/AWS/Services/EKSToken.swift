@@ -10,9 +10,9 @@ import Foundation
 
 /// A bearer token for the API server of an EKS cluster.
 ///
-/// It is a presigned request to STS. The server sends it to learn the caller's identity. The bytes
-/// are those of `aws eks get-token` at the same moment; kubernetes-sigs/aws-iam-authenticator reads
-/// them in pkg/token/token.go.
+/// It is a presigned request, which the server sends to STS to learn the caller's identity. It is
+/// byte for byte what `aws eks get-token` would print at the same moment;
+/// kubernetes-sigs/aws-iam-authenticator parses it in pkg/token/token.go.
 package struct EKSToken: Sendable, Equatable {
   /// `k8s-aws-v1.` and the URL, in base64url without padding.
   package let token: Sensitive

@@ -11,7 +11,8 @@ struct ArtifactBuilder: Sendable {
   let installing: Bool
   let progress: ArtifactEventSink
 
-  /// Debian links these binaries to the C library, unlike their projects.
+  /// A warning that Debian links these binaries dynamically against glibc, unlike the upstream
+  /// releases.
   ///
   /// Source: `objdump -T` of Debian 12's etcd 3.4.23 and CNI plugins 1.1.1.
   private static let libraryNote =
@@ -41,7 +42,7 @@ struct ArtifactBuilder: Sendable {
       do {
         result.stored.merge(try await build(part)) { first, _ in first }
       } catch let failure as Failure where failure.kind == .artifact {
-        // Without Kubernetes, the rest is of no use.
+        // If Kubernetes cannot be built, report only that: the other failures no longer matter.
         if part.contains(where: { $0.family == .kubernetes }) { result.reasons = [] }
         result.reasons.append(failure.description)
       }
@@ -146,7 +147,8 @@ struct ArtifactBuilder: Sendable {
     for name in names {
       let package = name == .etcd ? "etcd-server" : "etcd-client"
       let part = try await unpacked(package, ["usr/bin/\(name.rawValue)": name], request) {
-        // A later patch release is compatible. The user has to choose another minor.
+        // Accept a later patch release, which is compatible. A different minor version must be
+        // chosen explicitly in the spec.
         guard let found = KubernetesVersion($0),
           let asked = KubernetesVersion(request.version(of: name)),
           found.minor == asked.minor, found.patch >= asked.patch

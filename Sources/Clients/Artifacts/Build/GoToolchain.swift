@@ -4,7 +4,7 @@ import Values
 
 /// Runs Go without network access, and without C unless the source needs it.
 struct GoToolchain: Sendable {
-  /// `go-build` in the cache, so that a build continues where a killed one stopped.
+  /// Go's build cache, `go-build` in Kubewright's cache, which lets an interrupted build resume.
   let buildCache: String
 
   /// Builds the source in `directory` without C, and returns the binary.
@@ -41,8 +41,8 @@ struct GoToolchain: Sendable {
     }
     if let tree {
       environment["GOPATH"] = tree.goPath
-      // Go takes its directory's path from PWD. Without PWD it follows the link to the tree, whose
-      // real path is outside the Go path.
+      // Go takes its working directory from PWD. Without PWD, it resolves the symlink to the source
+      // tree, whose real path is outside GOPATH.
       environment["PWD"] = mode == .goPath ? tree.directoryInGoPath : tree.directory
     }
     if mode != .goPath {

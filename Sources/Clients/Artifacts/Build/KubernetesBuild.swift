@@ -16,7 +16,7 @@ struct KubernetesBuild: Sendable {
   let version: KubernetesVersion
   let architecture: Architecture
   let names: [ArtifactName]
-  /// `work` in the cache.
+  /// The scratch directory, `work` in the cache.
   let work: String
   let debian: DebianArchive
   let go: GoToolchain
@@ -46,7 +46,7 @@ struct KubernetesBuild: Sendable {
     let mode = tree.mode
     let environment = go.environment(for: architecture, tree: tree, mode: mode, usesC: usesC)
     let directory = mode == .goPath ? tree.directoryInGoPath : tree.directory
-    // Hosts may have another C library, so binaries look up names and users without it.
+    // Use Go's own DNS and user lookups, because hosts may have a different C library.
     let tags = "providerless" + (usesC ? " netgo osusergo" : "")
     let flags = ["-trimpath", "-tags", tags] + overlay
     let packages = names.map { "k8s.io/kubernetes/cmd/\($0.rawValue)" }

@@ -6,20 +6,20 @@ import Values
 /// A source tree of Kubernetes, and how Go builds it.
 struct SourceTree: Sendable {
   let directory: String
-  /// A Go path that has the tree, or a link to it, at `src/k8s.io/kubernetes`.
+  /// A GOPATH that has the tree, or a symlink to it, at `src/k8s.io/kubernetes`.
   let goPath: String
 
   var directoryInGoPath: String { "\(goPath)/src/k8s.io/kubernetes" }
 
   enum Mode: Sendable, Equatable {
-    /// For trees without Go modules, and for those whose generator needs a Go path.
+    /// For trees without Go modules, and for those whose OpenAPI generator needs a GOPATH.
     case goPath
     case vendored
     /// Since 1.30, go.work lists the staging modules.
     case workspace
   }
 
-  /// Uses the tree at `directory`, with a link to it in a Go path under `work`.
+  /// Uses the tree at `directory`, with a symlink to it in a GOPATH under `work`.
   /// - Throws: `Failure(.artifact)` if it is not a source tree of Kubernetes.
   init(at directory: String, work: String) throws {
     guard LocalFile.exists("\(directory)/cmd/kube-apiserver"),
@@ -37,7 +37,7 @@ struct SourceTree: Sendable {
     try LocalFile.link(directoryInGoPath, to: directory)
   }
 
-  /// Uses the tree in the Go path `goPath`.
+  /// Uses the tree inside the GOPATH `goPath`.
   init(inGoPath goPath: String) {
     self.goPath = goPath
     directory = "\(goPath)/src/k8s.io/kubernetes"
@@ -68,8 +68,9 @@ struct SourceTree: Sendable {
     return lines.contains("// +build cgo") || graphics == ["bindings.go"]
   }
 
-  /// The first Go version whose trees build as modules: the go.mod files of older trees do not work
-  /// with newer Go.
+  /// The lowest `go` version in go.mod for which a tree is built in module mode.
+  ///
+  /// The go.mod files of older trees do not work with newer Go.
   private static let firstModuleLanguage = Minor(1, 18)
 
   /// The Go version in go.mod.

@@ -3,7 +3,7 @@
 import Catalog
 package import Values
 
-/// Asks sources and registries whether files and images exist, and compares them with their pins.
+/// Checks that files and images exist at their sources and match their pinned digests.
 ///
 /// It downloads a file only if the file is pinned and its source publishes no SHA-256 checksum.
 package struct ArtifactCheck: Sendable {
@@ -85,7 +85,7 @@ package struct ArtifactCheck: Sendable {
       let finding =
         SourceResponse.decisive(findings[name] ?? [])
         ?? SourceResponse(.missing, at: nowhere, "none of these sources has it")
-      // Nodes pull the image instead.
+      // A missing image archive is not a problem: nodes pull the image instead.
       if name.family == .image, !finding.exists { continue }
       if let index = groups.firstIndex(where: { $0.finding == finding }) {
         groups[index].names.append(name)
@@ -192,7 +192,7 @@ package struct ArtifactCheck: Sendable {
     names.map(\.rawValue).joined(separator: ",")
   }
 
-  /// Returns the results of `body` in the order of `items`, of which some run at once.
+  /// Runs `body` on up to `width` items at a time, and returns the results in the order of `items`.
   private static func map<Item: Sendable, Value: Sendable>(
     _ items: [Item],
     _ body: @escaping @Sendable (Item) async throws -> Value
@@ -213,7 +213,8 @@ package struct ArtifactCheck: Sendable {
 private actor UnreachableSites {
   private var outcomes: [Substring: Download.Outcome] = [:]
 
-  /// Returns the finding of `request`, or a finding derived from its outcome.
+  /// Runs `request` and returns its response or failure, unless the site is already known to be
+  /// unreachable.
   nonisolated func ask(
     _ url: String,
     _ request: () async throws -> (Download.Outcome, SourceResponse?)

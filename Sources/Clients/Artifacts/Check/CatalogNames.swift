@@ -4,10 +4,11 @@ import Catalog
 import Values
 
 extension DownloadSite {
-  /// Returns every file that a cluster of a supported minor can need, each once.
+  /// Returns every file that a cluster of a supported minor version can need, each once.
   ///
   /// Kubernetes itself is represented by the first release of each minor, and by the releases that
-  /// the catalog names. Previous defaults count if they are pinned.
+  /// the catalog names. The default versions of earlier Kubewright releases are included if their
+  /// digests are pinned.
   func releasesOfCatalog(for architecture: Architecture) -> [Release] {
     let catalog = Catalog.standard
     let versions =

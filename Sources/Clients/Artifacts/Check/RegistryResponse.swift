@@ -25,7 +25,7 @@ struct RegistryResponse: Sendable {
 /// The authentication that a registry requests in its WWW-Authenticate header.
 enum Challenge: Sendable, Equatable {
   case basic
-  /// A token, which this URL gives.
+  /// A bearer token, to be fetched from this URL.
   case bearer(String)
 
   /// Parses `Bearer realm="URL",service="NAME",scope="SCOPE"` or `Basic …`.

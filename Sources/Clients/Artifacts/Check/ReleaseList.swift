@@ -23,9 +23,11 @@ private struct GitReference: Decodable {
 }
 
 extension ArtifactStore {
-  /// Returns the names of the releases in `list`; nil if it does not answer in time.
+  /// Returns the names of the releases in `list`; nil if its site does not answer in time.
   ///
-  /// A cluster that uses a mirror or a bundle must not cause internet requests.
+  /// GitHub and registries are queried only if `published` is the first source apart from
+  /// directories, because a cluster that uses a mirror or a bundle must not cause internet
+  /// requests.
   package func announced(in list: ReleaseList, sources: [ArtifactSource], within limit: Duration)
     async -> [String]?
   {

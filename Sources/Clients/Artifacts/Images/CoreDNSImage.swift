@@ -8,8 +8,9 @@ package import Values
 /// It is tagged with the CoreDNS image name of every minor, so that clusters are installed in the
 /// usual way.
 package struct CoreDNSImage: Sendable {
-  /// conda-forge has this release too, and it works with every minor: it watches Endpoints or either
-  /// version of EndpointSlices.
+  /// The CoreDNS release, which is also on conda-forge and works with every Kubernetes minor.
+  ///
+  /// It can watch Endpoints or either API version of EndpointSlices.
   static let version = "1.8.4"
 
   package let architecture: Architecture
@@ -23,7 +24,7 @@ package struct CoreDNSImage: Sendable {
 
   package var exists: Bool { LocalFile.exists(path) }
 
-  /// Whether the archive has this release, and the names of all minors.
+  /// Whether the archive has this CoreDNS release, tagged with the image names of all minors.
   package var isCurrent: Bool { exists && (try? LocalFile.read(markPath)) == Self.mark }
 
   private var markPath: String { "\(path).source" }
@@ -34,8 +35,8 @@ package struct CoreDNSImage: Sendable {
 
   /// The architecture of the binary, and its user as in CoreDNS's Dockerfile.
   ///
-  /// No binary is published for 32-bit x86, but such lab hosts have a 64-bit kernel. They are
-  /// switches with old minors, whose images of CoreDNS run as root.
+  /// No binary is published for 32-bit x86, so such lab hosts run the amd64 binary on their 64-bit
+  /// kernel. They are switches with old Kubernetes versions, whose CoreDNS images run as root.
   fileprivate var process: (architecture: Architecture, user: String?) {
     architecture == .x86 ? (.amd64, nil) : (architecture, "65532:65532")
   }

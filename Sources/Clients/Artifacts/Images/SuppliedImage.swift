@@ -26,7 +26,7 @@ package struct SuppliedImage: Sendable, Equatable, Codable {
 extension ArtifactSource {
   /// The first directory of this source that cannot be read; nil if there is none.
   ///
-  /// An empty source counts, because its disk may not be mounted.
+  /// An empty source directory is treated as unreadable, because its disk may not be mounted.
   package var unreadDirectory: String? {
     guard case .directory(let directory) = resolved else { return nil }
     guard !LocalFile.names(in: directory).isEmpty else { return directory }
@@ -98,7 +98,7 @@ extension ArtifactStore {
       digest: try LocalFile.digest(of: path),
       size: status.size
     )
-    // Without a record, the next run reads the archive again.
+    // Ignore write errors: without the cached record, the next run just reads the archive again.
     try? LocalFile.makeDirectory(place.parentDirectory)
     if let data = try? JSONEncoder().encode(Record(image: image, status: status)) {
       try? LocalFile.write(Array(data), to: place)
@@ -159,7 +159,7 @@ struct ArchivedNames {
         isOCILayout = false
       } else if let index = files["index.json"] {
         names = try decoder.decode(Index.self, from: Data(index)).manifests.compactMap { entry in
-          // An annotation can be a tag without a name.
+          // Skip annotations that hold only a tag instead of a full image name.
           Self.annotations.lazy.compactMap { entry.annotations?[$0] }.first { $0.contains("/") }
         }
         isOCILayout = true

@@ -22,7 +22,8 @@ enum Tar {
 
   private static let blockSize = 512
 
-  /// A record of an extended header, which begins with its own length.
+  /// The pax extended header record that grants CAP_NET_BIND_SERVICE; it begins with its own
+  /// length.
   ///
   /// Its value is `vfs_cap_data` of capabilities(7): revision 2, effective, and bit 10 permitted.
   private static let lowPorts: [UInt8] = {

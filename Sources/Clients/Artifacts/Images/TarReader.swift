@@ -70,7 +70,9 @@ struct TarReader {
     }
   }
 
-  /// Returns an entry's name; GNU tar has a different magic, and stores times in the prefix field.
+  /// Returns an entry's name, using the prefix field only in POSIX ustar headers.
+  ///
+  /// GNU tar, which has a different magic, stores times in that field.
   private static func name(in header: [UInt8]) -> String {
     let prefix = text(header[257..<263]) == "ustar" ? text(header[345..<500]) : ""
     return (prefix.isEmpty ? "" : prefix + "/") + text(header[0..<100])
@@ -89,7 +91,7 @@ struct TarReader {
       return field.suffix(7).reduce(0) { $0 << 8 | Int($1) }
     }
     let digits = text(field).drop { $0 == " " }.prefix { $0 != " " }
-    // `Int` also accepts a sign.
+    // Check the digits first, because `Int` would also accept a sign.
     guard digits.utf8.allSatisfy({ (0x30...0x37).contains($0) }) else { return nil }
     return digits.isEmpty ? 0 : Int(digits, radix: 8)
   }

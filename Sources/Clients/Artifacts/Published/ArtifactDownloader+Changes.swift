@@ -12,10 +12,11 @@ extension ArtifactDownloader {
     let paths: [String]
   }
 
-  /// Returns the files of `stored` that have changed on the site since, under the same version.
+  /// Returns the files of `stored` that the site has republished with different contents under the
+  /// same version.
   ///
-  /// It only fetches digests. If the site cannot be reached or has no digest any more, it reports a
-  /// note: the cached files are good, and hosts check their own downloads.
+  /// It only fetches digests. An unreachable site or a missing digest causes only a note, because
+  /// the cached files are already verified, and hosts verify their own downloads.
   func changes(
     of stored: [ArtifactName: StoredArtifact],
     _ request: ArtifactRequest
@@ -34,7 +35,8 @@ extension ArtifactDownloader {
       else { continue }
       switch try await download.expectation(of: release) {
       case .published(let published):
-        // Only binaries that are cached unchanged have checksums other than SHA-256.
+        // Other algorithms are used only for downloads that are cached as they are, not unpacked,
+        // so the cached file can be hashed.
         let own =
           published.algorithm == .sha256
           ? Checksum(fetched)

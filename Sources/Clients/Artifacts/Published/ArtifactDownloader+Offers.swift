@@ -12,7 +12,8 @@ extension ArtifactDownloader {
     let size: Int?
   }
 
-  /// Asks about all files at once: the answers are small, and a dead site costs only one timeout.
+  /// Fetches the metadata of all files concurrently, because the responses are small and an
+  /// unreachable site then costs only one timeout.
   func offers(of releases: [DownloadSite.Release], _ request: ArtifactRequest) async throws
     -> [RemoteMetadata]
   {

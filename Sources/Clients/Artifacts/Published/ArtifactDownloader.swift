@@ -37,7 +37,7 @@ struct ArtifactDownloader: Sendable {
         guard let (host, (outcome, part)) = try await group.next() else { return }
         running -= 1
         if case .unreachable = outcome {
-          // One reason is enough for a site.
+          // Report an unreachable site once, not once per file.
           guard unreachable.insert(host).inserted else { continue }
           await progress(.note("\(host) cannot be reached"))
         } else {
@@ -52,7 +52,8 @@ struct ArtifactDownloader: Sendable {
     if !result.stored.isEmpty {
       await progress(.finished(stage: stage, seconds: (clock.now - start) / .seconds(1)))
     }
-    // Other sites may lack only part of a release.
+    // Only the official site can show that a release does not exist; a mirror may just be
+    // incomplete.
     let kubelet = site.kubeletURL(of: request.version, architecture: request.architecture)
     if source == .published, !unreachable.contains(kubelet.urlHost),
       names.contains(where: { $0.family == .kubernetes && result.stored[$0] == nil }),

@@ -14,11 +14,11 @@ import Foundation
 /// It uses the mirror in this machine's apt configuration, and does not change that. apt checks
 /// signatures and digests.
 struct DebianArchive: Sendable {
-  /// `apt` in the cache.
+  /// The directory for apt's package lists and settings, `apt` in the cache.
   let directory: String
   let progress: ArtifactEventSink
 
-  /// The release whose source package has all of Kubernetes; later ones have only kubectl.
+  /// The Debian release whose source package has all of Kubernetes; later ones have only kubectl.
   static let suite = "bookworm"
   private static let keyring = "/usr/share/keyrings/debian-archive-keyring.gpg"
   /// The age in seconds at which package lists are fetched again.
@@ -182,7 +182,7 @@ struct DebianArchive: Sendable {
     ]).outcome()
     let lines = (outcome?.output ?? "").split(whereSeparator: \.isNewline)
       .map { $0.split(separator: " ") }
-    // The security archive has another label.
+    // Match the label too, to skip Debian's security archive.
     let uri = lines.first { $0.count == 3 && $0[0] == "Debian" && $0[1] == "Debian" }?[2]
     if let uri { return String(uri) }
     // Ubuntu's apt has no Debian mirror. Use debootstrap's, from which the lab's hosts are built

@@ -82,7 +82,8 @@ struct Download: Sendable {
       ["--fail", "--max-time", "30", "--range", "0-0"]
         + ["--max-filesize", "65536", "--output", "/dev/null"]
     }
-    // A server without ranges begins to send the whole file.
+    // A server that ignores Range sends the whole file and hits the size limit, which also shows
+    // that the file exists.
     return transfer?.exitCode == Self.tooLarge && transfer?.isSuccess == true ? .done : outcome
   }
 
@@ -153,7 +154,8 @@ struct Download: Sendable {
     }
     var attempt = 1
     while true {
-      // The time to connect includes DNS and TLS, so a slow network gets a longer timeout.
+      // The connect timeout includes DNS and TLS, so retries get a longer one in case the network
+      // is slow.
       let words = common + ["--connect-timeout", attempt == 1 ? "5" : "15"] + options()
       let result = try await LocalCommand(words, environment: variables).outcome(input: input)
       let transfer = Transfer(

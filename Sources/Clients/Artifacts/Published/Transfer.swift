@@ -31,9 +31,10 @@ struct Transfer: Sendable {
     self.errors = errors
   }
 
-  /// A proxy or a site does not resolve, or there is no connection or no TLS.
+  /// curl's exit codes for a failed DNS lookup of the proxy or site, connection or TLS handshake.
   private static let connectionCodes: Set<Int32> = [5, 6, 7, 35, 97]
-  /// A partial file, a timeout, an empty answer, or an error while sending or receiving.
+  /// curl's exit codes for a partial file, a timeout, an empty response, or a send or receive
+  /// error.
   private static let interruptionCodes: Set<Int32> = [16, 18, 28, 52, 55, 56, 92]
 
   var outcome: Download.Outcome {

@@ -36,7 +36,7 @@ extension ArtifactCache {
     return artifact
   }
 
-  /// Whether `source` has a file of the user that no run has used for this release.
+  /// Whether `source` has a user-provided file that no run has used for this release yet.
   func hasNew(_ name: ArtifactName, _ request: ArtifactRequest, in source: ArtifactSource) -> Bool {
     for name in request.files(providing: name) {
       guard let file = file(name, request, source) else { continue }
@@ -114,7 +114,8 @@ extension ArtifactCache {
     {
       return record
     }
-    // Archives may be larger than memory.
+    // Load only the binaries that must be scanned for their version; archives may be larger than
+    // memory.
     let bytes = hasRelease ? try? LocalFile.read(file.path) : nil
     guard let digest = bytes.map({ Digest(of: $0) }) ?? (try? LocalFile.digest(of: file.path))
     else { return nil }
@@ -134,7 +135,7 @@ extension ArtifactCache {
     )
     if let other = record.otherRelease(than: request) { record.artifact.version = "\(other)" }
     guard records else { return record }
-    // Without a record, the next run reads the file again.
+    // Ignore write errors: without the cached record, the next run just reads the file again.
     try? LocalFile.makeDirectory(cached.parentDirectory)
     try? write(record, beside: cached)
     return record
@@ -142,9 +143,10 @@ extension ArtifactCache {
 }
 
 extension ArtifactCache.Record {
-  /// A binary that names no release is trusted to be the requested one.
+  /// Returns the Kubernetes version embedded in the binary, if it is not the requested one.
   ///
-  /// Any etcd version is accepted: the members may already run it, which only a plan can determine.
+  /// A binary without an embedded version is assumed to match. Any etcd version is accepted here,
+  /// because the members may already run it, which only a plan can determine.
   fileprivate func otherRelease(than request: ArtifactRequest) -> KubernetesVersion? {
     releases?.contains(request.version) == true ? nil : releases?.last
   }

@@ -7,8 +7,8 @@ import Values
 extension ArtifactCache {
   /// Returns the file with which `source` provides `name`; nil if it is missing or damaged.
   ///
-  /// The result is named `hyperkube` if that binary provides the component. A file of the user gets
-  /// a record, and so counts as used, unless `records` is false.
+  /// The result is named `hyperkube` if that binary provides the component. Unless `records` is
+  /// false, finding a user-provided file writes its cache record, which marks it as used.
   func find(
     _ name: ArtifactName,
     _ request: ArtifactRequest,

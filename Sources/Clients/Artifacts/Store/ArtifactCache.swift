@@ -18,23 +18,25 @@ struct ArtifactCache: Sendable {
   /// `programs` in the cache.
   let directory: String
 
-  /// The description of a file, and its status at that time.
+  /// A file's metadata, with the size and modification time that it had when it was recorded.
   struct Record: Codable {
     var artifact: StoredArtifact
     var status: FileStatus
-    /// The releases that the user's binary of Kubernetes names; nil if the binary has not been
-    /// scanned.
+    /// The versions embedded in a user-provided Kubernetes binary; nil if it has not been scanned.
     var releases: [KubernetesVersion]?
-    /// The releases that the user's etcd binary names; separate because earlier builds share the
-    /// cache, and skip a file with other `releases`.
+    /// The versions embedded in a user-provided etcd binary.
+    ///
+    /// They are not stored in `releases`, because older Kubewright versions share the cache and
+    /// would skip a file whose `releases` lack the requested Kubernetes version.
     var etcdReleases: [KubernetesVersion]?
   }
 
   /// Returns the file of this name from `source`; nil if it is missing or damaged.
   ///
-  /// The content is read only if the file's size or time differ from the record. A file that does
-  /// not match its record is removed. The time of the record tells when the file was last used.
-  /// A file of the user gets a record, and so counts as used, unless `records` is false.
+  /// The content is read only if the file's size or modification time differ from the record. A
+  /// file that does not match its record is removed. The record's own modification time tracks when
+  /// the file was last used. Unless `records` is false, finding a user-provided file writes its
+  /// record, which marks it as used.
   func find(
     file name: ArtifactName,
     _ request: ArtifactRequest,
@@ -95,7 +97,8 @@ struct ArtifactCache: Sendable {
     )
   }
 
-  /// Moves the file at `temporary` to the path of `artifact`, which gets its digest and size.
+  /// Moves the file at `temporary` to `artifact.path`, and returns `artifact` with the file's
+  /// digest and size.
   ///
   /// `verified` is the digest that the caller has just computed from this file.
   func put(_ temporary: String, as artifact: StoredArtifact, verified: Digest? = nil) throws
@@ -118,7 +121,8 @@ struct ArtifactCache: Sendable {
     guard chmod(temporary, name.isArchive ? 0o644 : 0o755) == 0 else {
       throw Failure(.state, "cannot set the mode of \(temporary)")
     }
-    // A file without a record counts as missing, so a run may be killed between these steps.
+    // Remove the record first and write it last. A file without a record counts as missing, so it
+    // is safe if the run is killed in between.
     try LocalFile.remove(path + ".json")
     try LocalFile.settle(temporary, at: path)
     guard let status = FileStatus(of: path) else {

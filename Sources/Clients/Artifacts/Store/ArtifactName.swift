@@ -44,7 +44,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   /// Gets tokens for the kubelets of EKS workers.
   package static let iamAuthenticator = Self("aws-iam-authenticator")
   package static let kubewright = Self("kubewright")
-  /// Gets AWS credentials for the certificates of hybrid nodes.
+  /// Exchanges the certificate of an EKS hybrid node for AWS credentials.
   package static let signingHelper = Self("aws_signing_helper")
   /// Gets ECR passwords for kubelets from 1.27 on.
   package static let ecrCredentialProvider = Self("ecr-credential-provider")
@@ -67,8 +67,10 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   /// Whether the binary must be linked statically, because hosts do not have its libraries.
   var mustBeStatic: Bool { self == .kubewright }
 
-  /// Whether clusters work without the artifact: nodes pull images, and etcd is not saved or
-  /// restored.
+  /// Whether clusters work without the artifact.
+  ///
+  /// Without image archives, nodes pull the images. Without etcd's tools, only snapshots and
+  /// restores are unavailable.
   var isOptional: Bool { family == .image || self == .etcdctl || self == .etcdutl }
 
   /// Whether a file in a user's directory takes precedence over a download, regardless of the order

@@ -4,8 +4,9 @@ import Catalog
 import Values
 
 extension ArtifactRequest {
-  /// Checks cached downloads, which may be older than their pins.
-  /// - Throws: `Failure(.artifact)` if one has another digest.
+  /// Checks cached downloads against their pinned digests, which may have been set after the
+  /// download.
+  /// - Throws: `Failure(.artifact)` if a digest differs.
   func requirePins(of stored: [ArtifactName: StoredArtifact]) throws {
     for request in [self] + previous {
       for name in request.needed {
@@ -23,7 +24,8 @@ extension ArtifactRequest {
     }
   }
 
-  /// Returns a note for each release that the spec names, but that did not come from a download.
+  /// Returns a note for each version set in the spec that cannot be confirmed, because its file was
+  /// not downloaded.
   func unprovenReleases(in stored: [ArtifactName: StoredArtifact]) -> [String] {
     let local: [StoredArtifact] = needed.compactMap { stored[$0] }.filter { $0.url == nil }
     return software.compactMap { software -> String? in

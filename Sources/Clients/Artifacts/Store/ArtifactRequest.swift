@@ -145,7 +145,7 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   package var size: Int
   /// The file's absolute path.
   ///
-  /// After a request for digests, the file may need `fetchRemote`.
+  /// If only digests were requested, the file may not exist until `fetchRemote` downloads it.
   package var path: String
   /// `published`, `mirror URL`, `folder PATH`, `this program` or `build`.
   package var source: String
@@ -153,7 +153,7 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   package var url: String?
   /// The SHA-256 digest of the file at `url`, which may be an archive.
   package var published: Digest?
-  /// The release that a directory's etcd names, whatever was requested.
+  /// The version embedded in a user-provided etcd binary, which may differ from the requested one.
   package var release: KubernetesVersion?
 
   /// The file's path in the archive at `url`; nil if that is the file itself.
@@ -161,6 +161,7 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
     url?.split(separator: "#", maxSplits: 1).dropFirst().first.map { String($0) }
   }
 
-  /// Whether `digest` is still the archive's digest, and `size` a share of the archive's size.
+  /// Whether the file has not been unpacked yet, so that `digest` is the archive's digest and
+  /// `size` is an estimated share of the archive's size.
   package var isInArchive: Bool { member != nil && digest == published }
 }

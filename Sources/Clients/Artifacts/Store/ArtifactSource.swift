@@ -41,7 +41,7 @@ package enum ArtifactSource: Sendable, Equatable {
     case .directory(let path): "folder-\(Digest(of: path).short)"
     case .bundle(let path): "bundle-\(Digest(of: path).short)"
     case .own(let path): "own-\(Digest(of: path).short)"
-    // A higher number makes the next run build everything again.
+    // Increase this number to invalidate all cached builds.
     case .build: "build-2"
     }
   }

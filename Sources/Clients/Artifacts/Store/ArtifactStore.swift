@@ -78,7 +78,8 @@ package struct ArtifactStore: Sendable {
       || artifactCache.find(.kubelet, request, from: .build) != nil
     let asked = all.filter { canBuild || $0 != .build }
     let stored = try await ensure(binaries, cached: all, asked: asked, progress: progress)
-    // Nodes pull the real images, unless even Kubernetes had to be built.
+    // Nodes normally pull the upstream images. Build images too only if Kubernetes itself had to be
+    // built.
     guard stored[.kubelet]?.source == ArtifactSource.build.label else { return stored }
     return try await ensure(request, cached: all, asked: all, progress: progress)
   }
@@ -115,7 +116,8 @@ package struct ArtifactStore: Sendable {
     }
     func complete() async throws -> [ArtifactName: StoredArtifact] {
       var result = try await gather(request, from: asked)
-      // A cache or a mirror without internet access has only the releases that it was filled with.
+      // Fall back to earlier default versions, because an offline cache or mirror may have been
+      // filled before the defaults changed.
       let mirrors = asked.filter { if case .mirror = $0 { true } else { false } }
       for var previous in request.previous {
         previous.needed.removeAll { result.stored[$0] != nil }
@@ -201,7 +203,8 @@ package struct ArtifactStore: Sendable {
       return try await downloader(for: source, progress: progress)?.fetch(names, request)
         ?? SourceResult()
     case .directory, .own, .bundle:
-      // Every usable file has been found already.
+      // Local sources have nothing to fetch, so only explain why the remaining files are missing or
+      // unusable.
       let faults = names.map { artifactCache.faults(of: $0, request, in: source) }
       let absent = zip(names, faults).filter(\.1.isEmpty).map(\.0.rawValue)
       return SourceResult(

@@ -16,7 +16,9 @@ import Foundation
 struct Bundle: Sendable {
   /// The bundle's absolute path.
   let path: String
-  /// The digest that the spec expects; the list inside only detects corruption.
+  /// The digest that the spec expects of the bundle.
+  ///
+  /// The checksums in its `contents.json` detect corruption, but not tampering.
   private let digest: Digest?
 
   /// `path` may end with `@sha256:HEX`.
@@ -29,7 +31,7 @@ struct Bundle: Sendable {
 
   private static let list = "contents.json"
 
-  /// Writes `files`, which have their paths in the bundle as keys and those on this machine as values.
+  /// Writes the bundle; `files` maps each path in the bundle to a file on this machine.
   func write(_ files: [String: String], work: String) async throws {
     let directory = "\(work)/bundle-\(getpid())"
     try LocalFile.remove(directory)
@@ -69,7 +71,7 @@ struct Bundle: Sendable {
           "copy it again; only if you have written a new bundle, change the digest in the spec"
       )
     }
-    // Only the latest copy of a bundle stays.
+    // Delete the unpacked copies of earlier versions of this bundle.
     try LocalFile.remove(place)
     let part = "\(place)/part"
     try LocalFile.makeDirectory(part)
@@ -120,7 +122,8 @@ struct Bundle: Sendable {
 extension ArtifactStore {
   /// Writes a bundle with binaries and image archives of one release.
   ///
-  /// `others` has further files: their paths on this machine, by their paths in a directory source.
+  /// `others` adds files: it maps the relative path that each would have in a directory source to
+  /// its path on this machine.
   package func bundle(
     _ files: [Architecture: (stored: [StoredArtifact], images: [SuppliedImage])],
     others: [String: String] = [:],
@@ -142,7 +145,7 @@ extension ArtifactStore {
     try await Bundle(path: path.absolutePath).write(contents, work: "\(cache)/work")
   }
 
-  /// Returns the sources with directories in the place of bundles.
+  /// Returns the sources with each bundle unpacked and replaced by its directory.
   func opened(_ sources: [ArtifactSource], for release: KubernetesVersion) async throws
     -> [ArtifactSource]
   {

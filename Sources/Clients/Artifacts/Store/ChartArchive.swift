@@ -17,7 +17,10 @@ package struct ChartArchive: Sendable, Equatable {
     self.digest = digest
   }
 
-  /// Its path in the cache and in a bundle; charts of two repositories may have the same name.
+  /// The archive's path in the cache and in a bundle.
+  ///
+  /// It includes a hash of the repository, because charts of two repositories may have the same
+  /// name.
   package var member: String {
     "charts/\(Digest(of: repository).short)/" + "\(name)-\(version).tgz".fileNameSafe
   }
@@ -26,11 +29,11 @@ package struct ChartArchive: Sendable, Equatable {
 }
 
 extension ArtifactStore {
-  /// Returns the path of a chart's archive: in a bundle, in the cache, or after `pull` has put it
-  /// into the empty directory that it gets.
+  /// Returns the path of a chart's archive in a bundle or the cache, downloading it if necessary.
   ///
-  /// Without a digest in the spec, a download must have the `known` digest.
-  /// - Throws: `Failure(.artifact)` if the archive has another digest, and the errors of `pull`.
+  /// `pull` must download the archive into the empty directory passed to it. If the spec pins no
+  /// digest, a download must have the `known` digest.
+  /// - Throws: `Failure(.artifact)` if the archive has the wrong digest, and the errors of `pull`.
   package func chart(
     _ archive: ChartArchive,
     known: Digest? = nil,

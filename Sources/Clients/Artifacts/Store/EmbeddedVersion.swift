@@ -10,7 +10,7 @@ import Values
 /// hack/lib/version.sh; the binaries of 1.17 to 1.34.
 enum EmbeddedVersion {
   private static let start = Array("\0v1.".utf8)
-  /// Far above `v1.33.5-eks-113cf36` and the versions of `git describe`.
+  /// The maximum version length, far above `v1.33.5-eks-113cf36` and the output of `git describe`.
   private static let longest = 80
 
   /// Returns the releases in a binary; none if it was built without one.

@@ -18,7 +18,7 @@ struct EtcdRelease {
   /// The size of an address.
   private var word: Int { number(at: 4, size: 1) == 2 ? 8 : 4 }
 
-  /// The releases that its variables name; none if the binary has another layout.
+  /// The versions found in the binary's string variables; empty if its layout is not recognized.
   var all: [KubernetesVersion] {
     let segments = segments
     let word = word
@@ -29,7 +29,7 @@ struct EtcdRelease {
         let address: Int = number(at: place - word, size: word)
         guard let home = segments.last(where: { $0.address <= address }) else { continue }
         let text = home.content.dropFirst(address - home.address).prefix(Int(bytes[place]))
-        // Another variable names 3.0.0, as the oldest release that a cluster may have.
+        // Skip 3.0.0, which etcd also embeds as its minimum cluster version.
         guard text.starts(with: "3.".utf8), number(at: place, size: word) == text.count,
           let release = KubernetesVersion(String(decoding: text, as: UTF8.self)),
           release.minor > Minor(3, 0)

@@ -63,7 +63,8 @@ extension ArtifactStore {
     let sources = try await opened(sources, for: release)
     let supplied = supplied([member] + (machine == .current ? ["helm"] : []), in: sources)
     let sites = try sources.compactMap { try downloader(for: $0, progress: progress) }
-    // The cache does not keep the archive, so the directory's name tells which pin it has matched.
+    // The archive is deleted after unpacking and cannot be checked again, so the directory's name
+    // records the pinned digest that it matched.
     let pin: Pin? = DownloadSite.official.helm(for: machine, pins: pins).pin
     let suffix: String = pin.map { "-\($0.digest.short)" } ?? ""
     func cached(_ site: ArtifactDownloader) -> String {
@@ -79,7 +80,8 @@ extension ArtifactStore {
         }
         reasons.append(reason)
       }
-      // Without internet access, the cache has only what earlier versions of Kubewright fetched.
+      // Fall back to an older Helm: an offline machine has only what earlier versions of Kubewright
+      // cached.
       let isDefault: Bool = pins.versions[Software.helm.rawValue] == nil
       let copies: [CachedHelm] = cachedHelms(of: sites, for: machine)
       let wanted: String = HelmBinary.version(pins)

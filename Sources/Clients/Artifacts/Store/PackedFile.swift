@@ -65,8 +65,8 @@ extension ArtifactStore {
     let work = "\(directory).\(UUID().uuidString)"
     try LocalFile.makeDirectory(work)
     defer { try? LocalFile.remove(work) }
-    // The fastest level keeps up with a link of about 100 Mbit/s, and its files are an eighth
-    // larger. A pipe hides gzip's exit code, so a file reports its failure.
+    // gzip -1 keeps up with a link of about 100 Mbit/s, at the cost of files that are an eighth
+    // larger. The pipe hides gzip's exit code, so a marker file reports its failure.
     let gzip = #"{ gzip -1 -n -c <"$0" || : >failed; }"#
     let split = "split -b \(PackedFile.pieceSize) -a 4"
     _ = try await Tool.output(

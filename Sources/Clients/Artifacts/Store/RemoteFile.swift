@@ -8,12 +8,13 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A binary of which the cache has only the digest, the size and the URL, in `NAME.remote`.
+/// A binary for which the cache stores only the digest, the size and the URL, in `NAME.remote`.
 ///
-/// That is enough for hosts that download it. The digest is as binding as a cached file.
+/// That is enough for hosts that download it themselves. Any later download must match the recorded
+/// digest.
 ///
-/// The record of a member of an archive has the archive's digest. It is `NAME.member`, because
-/// earlier versions of Kubewright would take that digest for the binary's.
+/// For a file inside an archive, the record has the archive's digest. It is stored as `NAME.member`
+/// instead, because earlier versions of Kubewright would mistake that digest for the binary's.
 struct RemoteFile: Sendable {
   var artifact: StoredArtifact
 

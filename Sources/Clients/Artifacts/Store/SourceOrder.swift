@@ -2,16 +2,16 @@
 
 /// Determines which artifacts are already available, to avoid network requests and builds.
 ///
-/// A file that is in use remains selected: otherwise an outage of a mirror would swap the hosts'
-/// binaries, and each run without a network would wait for the sites.
+/// A file that an earlier run used stays selected. Otherwise, a mirror outage would swap the hosts'
+/// binaries for those of another source, and every offline run would wait for the download sites.
 struct SourceOrder: Sendable {
   let sources: [ArtifactSource]
   let cache: ArtifactCache
 
   /// Returns the artifacts that need no further lookup, each from the first source that has it.
   ///
-  /// A new file in a directory counts only after the sites and builds that precede it have been
-  /// tried.
+  /// A file in a user's directory that no run has used yet is left out if a download site or a
+  /// build comes earlier in `sources`, because those must be tried first.
   func settled(_ request: ArtifactRequest) -> [ArtifactName: StoredArtifact] {
     var found: [ArtifactName: StoredArtifact] = [:]
     for name in request.needed {

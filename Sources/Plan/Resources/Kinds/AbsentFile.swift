@@ -23,7 +23,8 @@ extension AbsentFile: HostResource {
   package static let kind = "absence"
   package static let functions = [ManagedPath.functions]
 
-  /// Kubewright's own file has the id of a `File`, like any file that is removed.
+  /// The resource id, which is that of a `File` if Kubewright installed the file, as for any other
+  /// managed file that is removed.
   package var id: ResourceID {
     ResourceID(kind: ours == nil ? Self.kind : File.kind, name: path)
   }
@@ -37,7 +38,7 @@ extension AbsentFile: HostResource {
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     if let ours { return observed.exists ? change(.remove, ours) : nil }
     if observed.exists { return change(.update, "remove the file") }
-    // An earlier step may install a package with this file.
+    // The file is absent now, but an earlier step may install a package that contains it.
     let mayCome = context.entry == nil || context.changed.contains { $0.kind == Package.kind }
     return mayCome ? change(.create, "keep the file absent") : nil
   }

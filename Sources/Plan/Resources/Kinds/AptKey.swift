@@ -2,9 +2,9 @@
 
 package import Values
 
-/// The signing key of a repository, which the host downloads with apt's own settings for proxies.
+/// The signing key of an apt repository, which the host downloads using apt's proxy settings.
 ///
-/// Nothing here verifies it: the source that uses the key must name its fingerprint.
+/// This resource does not verify the key, so the apt source that uses it must pin its fingerprint.
 package struct AptKey: Sendable, Equatable {
   package var path: String
   package var url: String
@@ -33,7 +33,9 @@ extension AptKey: HostResource {
     script.stat(label, path)
   }
 
-  /// Each minor has a URL of its own, so an upgrade also gets a key whose life was extended.
+  /// Plans a download if the key is missing or its URL has changed.
+  ///
+  /// Each minor version has its own URL, so an upgrade also picks up an extended expiry date.
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     guard observed.exists else { return change(.create, "download \(url)") }
     return context.entry?["url"] == url ? nil : change(.update, "download \(url)")

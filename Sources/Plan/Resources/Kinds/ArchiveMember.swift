@@ -2,17 +2,19 @@
 
 package import Values
 
-/// The place of a binary in a published archive.
+/// The location of a binary inside a published archive.
 ///
-/// No site publishes the digests of an archive's members. A host verifies the archive, and records
-/// the digest of each member that it unpacks. That digest counts for this host only.
+/// Download sites publish the digest of an archive, but not of the files in it. A host therefore
+/// verifies the archive and records the digest of each member that it unpacks. A recorded digest is
+/// trusted only for the host that reported it.
 package struct ArchiveMember: Sendable, Equatable, Codable {
   package let archive: Digest
   package let path: String
   package let architecture: Architecture
-  /// Whether the operator's machine has unpacked the member itself.
+  /// Whether the operator's machine has unpacked the member itself, and so knows its digest.
   ///
-  /// If not, the binary's digest is the one that its host has reported, and `key` before that.
+  /// If not, `Binary.digest` is the digest that the host reported. Until the host reports one,
+  /// `key` serves as a placeholder.
   package var isKnown: Bool
 
   package init(archive: Digest, path: String, architecture: Architecture, isKnown: Bool) {
@@ -25,18 +27,19 @@ package struct ArchiveMember: Sendable, Equatable, Codable {
   /// Identifies the member without its contents.
   package var key: Digest { Digest(of: "\(archive)\0\(path)") }
 
-  /// The host's record; transfers.sh writes it.
+  /// The file in which transfers.sh records the unpacked member's digest on the host.
   var record: String { "\(HostScript.stateDirectory)/seals/member-\(key)" }
 }
 
 extension Binary {
-  /// Whether the operator's machine knows the digest, so that it counts for every host.
+  /// Whether the operator's machine knows the digest, which can then be trusted for every host.
   package var isKnown: Bool { member?.isKnown ?? true }
 
-  /// Returns the binary as a plan can compare it with the host's file.
+  /// Returns the binary with a digest that a plan can compare with the host's file.
   ///
-  /// The host's record can only show that nothing has to change. For any other file at the path, the
-  /// result is nil, and the operator's machine must unpack the archive.
+  /// If the operator's machine does not know the digest, the one recorded by the host is used, but
+  /// only to confirm that nothing has to change. If a file exists and the record does not confirm
+  /// that, the result is nil, and the operator's machine must unpack the archive.
   package func comparable(with observed: Observation?) -> Binary? {
     guard !isKnown, let observed, observed.exists else { return self }
     guard let recorded = observed["member.seal"].flatMap({ Digest(hex: $0) }) else { return nil }
@@ -46,7 +49,8 @@ extension Binary {
     return binary.change(from: observed, in: context) == nil ? binary : nil
   }
 
-  /// Returns the binary with the digest and size that the same member has among `unpacked`.
+  /// Returns the binary with its real digest and size, copied from the same archive member in
+  /// `unpacked`.
   package func resolved(by unpacked: [Binary]) -> Binary {
     guard !isKnown, let key = member?.key,
       let other = unpacked.first(where: { $0.member?.key == key })

@@ -12,18 +12,19 @@ package struct Binary: Sendable, Equatable {
   package var source: String
   /// The URL from which the host may download it; the part after `#` names a file in an archive.
   package var url: String?
-  /// nil if the binary is identified by its own digest alone.
+  /// The archive member that the binary comes from; nil if its own digest is enough to identify it.
   package var member: ArchiveMember?
   /// Whether other software may replace the file, such as a pod network that installs its plugins.
   ///
   /// A replaced file is not reported as drift. A missing file still is, and so is another version
   /// that Kubewright installed.
   package var mayBeReplaced: Bool
-  /// Whether no source has it now, so that the host's file stays as it is.
+  /// Whether the host's file is left unchanged because no artifact source currently has the binary.
   package let isKept: Bool
   /// `v1.34.3`; nil if it is not known.
   package let release: String?
-  /// nil if the binary is static, or comes from a download site.
+  /// The loader and glibc that the binary needs; nil if it is static, or comes from a download
+  /// site.
   package let linkage: Linkage?
   package var reason: String
 
@@ -63,9 +64,10 @@ extension Binary: HostResource {
   package var prior: PriorState { .path(path) }
   package var fingerprint: Digest { Digest(of: "\(path)\0\(mode)\0\(digest)") }
 
-  /// The file with the binary's digest, and the output of `stat` at that time.
+  /// Returns the path of the binary's seal, a file that caches its digest together with the output
+  /// of `stat` at the time of hashing.
   ///
-  /// It saves hashing hundreds of MiB at every plan, which takes seconds.
+  /// The seal saves hashing hundreds of MiB at every plan, which takes seconds.
   static func seal(of path: String) -> String {
     "\(HostScript.stateDirectory)/seals/\(Digest(of: path).short)"
   }
@@ -85,7 +87,8 @@ extension Binary: HostResource {
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     guard !isKept else { return nil }
     guard observed.exists else {
-      // The text does not depend on whether the operator's cache has the archive.
+      // Show the archive's digest, not the member's, so that the plan reads the same whether or not
+      // the operator's cache has the archive.
       let origin: String? = member.map { "from the archive sha256:\($0.archive.short)" }
       let content = origin ?? "sha256:\(digest.short), \(size) bytes"
       return installation(.create, "\(content), mode \(mode)")
@@ -102,7 +105,7 @@ extension Binary: HostResource {
       ? installation(.update, differences.summary) : change(.update, differences.summary)
   }
 
-  /// Returns a change that gives a host these contents.
+  /// Returns a change that installs this binary, with a summary that names its release if known.
   func installation(_ action: Change.Action, _ summary: String) -> Change {
     var change: Change = change(action, summary)
     change.releaseSummary = release.map { action == .create ? $0 : "replaced by \($0)" }
@@ -118,7 +121,8 @@ extension Binary: HostResource {
       + place.fresh
       + "take_cached \(Shell.command([cached, String(size), sole ? "link" : "copy"])) || return 1\n"
       + place.place(mode: mode, owner: "root", group: "root")
-      // This changes the number of links and so the file's ctime, which the seal contains.
+      // Remove the cached hard link before sealing: unlinking changes the file's ctime, which the
+      // seal contains.
       + (sole ? "rm -f \(Shell.quote(cached)) || return 1\n" : "")
       + "seal \(Shell.command([path, Self.seal(of: path), digest.hex])) || return 1\n"
   }

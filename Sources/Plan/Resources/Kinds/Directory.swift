@@ -40,7 +40,7 @@ extension Directory: HostResource {
   package var fingerprint: Digest { Digest(of: "\(path)\0\(mode)\0\(owner):\(group)") }
 
   package func observe(as label: String, in script: inout ObservationScript) {
-    // The dot follows a link that the machine's owner may have created.
+    // The trailing `/.` makes `stat` follow a symlink that the machine's owner may have created.
     script.stat(label, path + "/.")
   }
 

@@ -2,8 +2,8 @@
 
 package import Values
 
-/// The data of an etcd service that somebody else set up, which Kubewright's own service continues
-/// with.
+/// The data directory of an etcd service that another installer set up, which Kubewright's etcd
+/// service takes over.
 package struct EtcdData: Sendable, Equatable {
   /// The directory that the other service uses.
   package var directory: String

@@ -20,15 +20,15 @@ package struct File: Sendable, Equatable {
   package var reason: String
   /// The part of the contents that a unit reads only when it starts; nil if that is everything.
   package var readAtStart: [UInt8]?
-  /// Contents with the same effect, which a host may keep.
+  /// Equivalent contents in older formats, which are not rewritten if a host has them.
   ///
-  /// This way, a new format restarts no service of an existing cluster.
+  /// This way, a format change does not restart the services of an existing cluster.
   package var previous: [Content] = []
   /// A more permissive mode that a host may keep, because a non-root process may read the file.
   package var previousMode: FileMode?
   /// Whether the file contains a certificate that Kubewright renews, or its key.
   package var isCredential = false
-  /// The digest of the encrypted file whose clear text it has.
+  /// The digest of the encrypted source file, if the contents were decrypted from one.
   package var decryptedFrom: Digest?
 
   package init(
@@ -143,8 +143,10 @@ extension File: HostResource {
     return ContentChange(old: old, new: bytes, path: path, showsOld: showsOld)
   }
 
-  /// Components read a certificate and its key at each handshake, so both change at the same time:
-  /// the certificate waits for the key, which comes next.
+  /// Returns the statements that write the file.
+  ///
+  /// Components read a certificate and its key at each handshake, so both must change together. If
+  /// both change, the certificate keeps its temporary name until the next step has written the key.
   package func converge(_ change: Change, in context: ApplyContext) -> String {
     func partner(of end: String, _ other: String) -> ManagedPath? {
       guard path.hasSuffix(end) else { return nil }

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// Direct rules of firewalld, active now and after a reload; their comments have a mark.
+/// firewalld direct rules, both runtime and permanent, identified by a marker in their comments.
 package struct FirewalldDirect: Sendable, Equatable {
   package var mark: String
   /// The rules with their marks, as firewalld lists them: `ipv4 filter INPUT 0 -p tcp …`.
@@ -23,7 +23,9 @@ extension FirewalldDirect: HostResource {
   package var prior: PriorState { .path(Self.file) }
   package var fingerprint: Digest { Digest(of: rules.joined(separator: "\n")) }
 
-  /// The file with all direct rules; without rules, firewalld leaves it empty, next to a backup.
+  /// The file in which firewalld stores all direct rules.
+  ///
+  /// After the last rule is removed, firewalld leaves behind an empty file and a backup.
   private static let file = "/etc/firewalld/direct.xml"
 
   package func observe(as label: String, in script: inout ObservationScript) {

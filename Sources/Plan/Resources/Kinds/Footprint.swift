@@ -10,7 +10,7 @@ package struct Footprint: Sendable, Equatable {
   package var name: String
   /// Names of network interfaces, or prefixes with `*`; a bridge's veth interfaces are included.
   package var interfaces: [String]
-  /// The directories below which everything is unmounted.
+  /// Directories under which `reset` unmounts everything.
   package var mountsBelow: [String]
   /// Prefixes of iptables and ip6tables chains (`KUBE-`); rules that lead to them are included.
   package var chainPrefixes: [String]
@@ -102,8 +102,8 @@ extension Footprint: HostResource {
     }
     calls += entry.values("namespaces").map { "remove_namespaces \(Shell.quote($0))" }
     calls += entry.values("interface").map { "remove_interfaces \(Shell.quote($0))" }
-    // Pods of the next cluster would get addresses of this subnet until flannel has written its own
-    // subnet file.
+    // Otherwise, pods of the next cluster on this host would get addresses from the stale subnet
+    // file until flannel rewrites it.
     if hasFlannel(entry) { calls.append("rm -rf /run/flannel") }
     calls += entry.values("chains").flatMap(chains).map { "remove_chains \(Shell.quote($0))" }
     calls += entry.values("ipsets").map { "remove_ipsets \(Shell.quote($0))" }
@@ -113,8 +113,9 @@ extension Footprint: HostResource {
     return calls.map { $0 + " || return 1\n" }.joined() + "return 0\n"
   }
 
-  /// The directory with the containers' configurations, which contain secrets, and the processes
-  /// that use it; keyed by the runtime's mount directory.
+  /// Maps a runtime's mount directory to its state directory and the processes that use it.
+  ///
+  /// The state directory holds the containers' configurations, which contain secrets.
   private static let runtimeStates = [
     "/run/containerd": ["/run/containerd", "containerd|dockerd"],
     "/run/containerd/runsc": ["/run/containerd", "containerd|dockerd"],
@@ -125,8 +126,10 @@ extension Footprint: HostResource {
     entry.values("interface").contains { $0.hasPrefix("flannel") }
   }
 
-  /// The input chains are kept: a host that only stops being a node still needs them, and the unit
-  /// that made them removes them.
+  /// Returns the chain prefixes to remove for `prefix`, leaving out Kubewright's input chains.
+  ///
+  /// A host that stops being a node but stays in the cluster still needs the input chains. The unit
+  /// that created them removes them.
   private static func chains(_ prefix: String) -> [String] {
     prefix == "KUBEWRIGHT-" ? ["FORWARD", "MASQ", "TUNNEL"].map { prefix + $0 } : [prefix]
   }

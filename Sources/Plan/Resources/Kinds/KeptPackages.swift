@@ -2,14 +2,16 @@
 
 package import Values
 
-/// The packages of a host that its package manager must not remove by itself.
+/// The packages that the host's package manager must not autoremove.
 ///
-/// Package managers know which packages were installed for others, and remove them together. So
-/// Kubewright marks all packages that the cluster needs as manually installed, including those that
-/// were there before. `reset` leaves the marks, which change nothing else.
+/// Package managers remove a package that was installed as a dependency once nothing depends on it.
+/// So Kubewright marks all packages that the cluster needs as manually installed, including those
+/// that were there before. `reset` leaves the marks, which have no other effect.
 package struct KeptPackages: Sendable, Equatable {
   package var manager: String
-  /// Each is `NAME/PROGRAM`, because another package may provide the command, or `NAME/-`.
+  /// The packages as `NAME/PROGRAM`, or as `NAME/-` if no particular command is needed.
+  ///
+  /// The command is listed because a package with another name may provide it.
   package var packages: [String]
 
   /// Returns nil if there are no packages.
@@ -36,7 +38,10 @@ extension KeptPackages: HostResource {
 
   private var isApt: Bool { manager == "apt" }
 
-  /// dnf takes half a second to report its marks, so they are only set, once for each list.
+  /// Checks which packages are marked as automatically installed, on apt hosts only.
+  ///
+  /// dnf takes half a second to report its marks, so they are never read there. They are set once
+  /// whenever the package list changes.
   package func observe(as label: String, in script: inout ObservationScript) {
     guard isApt else { return }
     script.add([label, list], to: "automatic_packages", definedBy: Package.observing)

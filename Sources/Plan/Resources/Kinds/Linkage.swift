@@ -27,7 +27,8 @@ package struct Linkage: Sendable, Equatable, Codable {
   /// Returns nil if the host can run the binary, or does not report its glibc.
   package func mismatch(with observed: Observation) -> Mismatch? {
     if observed["loader.value"] == "missing" { return .missingLoader(loader) }
-    // A loader in another directory than /lib or /lib64 comes with its own glibc.
+    // A loader outside /lib and /lib64 comes with its own glibc, so the host's version is
+    // irrelevant.
     guard loader.hasPrefix("/lib"), let glibc,
       let found = observed["glibc.value"].flatMap({ Minor($0) }), found < glibc
     else { return nil }

@@ -13,7 +13,7 @@ package struct ManagedBlock: Sendable, Equatable {
   /// The lines as bytes, and the fingerprint, made once.
   let text: [UInt8]
   package let fingerprint: Digest
-  /// The first line of a new file, which then is executable: `#!/bin/sh`.
+  /// The shebang line, such as `#!/bin/sh`, if a missing file must be created as an executable.
   package var interpreter: String?
   package var reason: String
 
@@ -99,7 +99,7 @@ extension ManagedBlock: HostResource {
       + "replace_other \(Shell.quote(path)) || return 1\n" + loading(path)
   }
 
-  /// The directory of additions to the profiles of AppArmor, which have the same names.
+  /// The directory of local AppArmor overrides; each file is named after the profile it extends.
   package static let profileAdditions = "/etc/apparmor.d/local/"
 
   private static func loading(_ path: String) -> String {
@@ -114,6 +114,6 @@ extension ManagedBlock: HostResource {
     Shell.library(PackageResources.blocks_sh),
   ]
 
-  /// The functions that replace files of other software.
+  /// The shell functions that rewrite files that belong to other software.
   static let editing = Shell.library(PackageResources.replace_file_sh)
 }

@@ -4,16 +4,20 @@ package import Values
 
 /// A package of the host's package manager.
 ///
-/// Kubewright installs it if it is missing, and removes it only if it installed it and no other
-/// package needs it. The same applies to the dependencies installed with it. A package is upgraded
-/// only together with a binary. An installation fails if it would remove a package of the host.
+/// Kubewright installs it if it is missing, and removes it only if Kubewright installed it and no
+/// other package needs it. The same applies to the dependencies installed with it. A package is
+/// upgraded only when the binary named in its `PackageUpgrade` is. An installation fails if it
+/// would remove one of the host's own packages.
 package struct Package: Sendable, Equatable {
   package var name: String
   package var manager: String
-  /// A command that makes the package unnecessary if the host has it, because installing the
-  /// distribution's package could remove another vendor's.
+  /// A command that the package provides; if the host already has it, the package is skipped.
+  ///
+  /// Installing the distribution's package anyway could remove another vendor's package.
   package var binary: String?
-  /// Whether an earlier package may bring `binary`, in which case this one may not even exist.
+  /// Whether the package is installed only if `binary` is still missing after the earlier packages.
+  ///
+  /// Where an earlier package provides the command, this package may not even exist.
   package var isFallback = false
   /// A kernel module that this RPM provides; if the running kernel lacks it, the version for that
   /// kernel is installed.
@@ -22,7 +26,7 @@ package struct Package: Sendable, Equatable {
   package var repository: String?
   /// A unit that the package would start, but that must not run.
   package var idle: String?
-  /// When the package gets another minor; nil: never.
+  /// The rule for upgrading the package to a new minor version; nil if it is never upgraded.
   package var upgrade: PackageUpgrade?
   package var reason: String
 
@@ -44,14 +48,14 @@ package struct Package: Sendable, Equatable {
     self.reason = reason
   }
 
-  /// One run of the package manager can install all packages of a batch.
+  /// A key shared by the packages that one run of the package manager can install together.
   var batch: String {
     let isAlone: Bool = isFallback || kernelModule != nil
     return "\(manager) \(repository ?? "") \(idle ?? "") \(isAlone ? name : "")"
   }
 }
 
-/// The minor that a package gets in the same run as a binary, such as CRI-O with the kubelet.
+/// Ties a package's minor version upgrade to that of a binary, such as CRI-O's to the kubelet's.
 package struct PackageUpgrade: Sendable, Equatable {
   package var minor: Minor
   /// The path of the binary, which prints its release if it is called with `--version`.
@@ -64,7 +68,8 @@ package struct PackageUpgrade: Sendable, Equatable {
     self.binaryMinor = binaryMinor
   }
 
-  /// Returns the minor that the package has, if the upgrade is due.
+  /// Returns the package's installed minor version if both the package and the binary are older
+  /// than their targets.
   ///
   /// `versions` are the package's version and the output of the binary, such as
   /// `1.36.2-1.1 Kubernetes v1.36.4`.
@@ -144,10 +149,12 @@ extension Package: HostResource {
       ]
       return start + "upgrade_\(family) \(Shell.command(words)) || return 1\n"
     }
-    // Only if Kubewright installs the package: a service that was there before keeps running.
+    // Mask the unit only when Kubewright installs the package, so that a service that was there
+    // before keeps running.
     let mask = idle.map { "systemctl mask \(Shell.quote($0)) || return 1\n" } ?? ""
-    // The first step installs the whole batch, which saves time. Packages of a repository that
-    // comes later are in another batch, because a single missing package makes the whole run fail.
+    // The first step installs the whole batch, which saves time. Packages from a repository that a
+    // later step adds are in another batch, because one unavailable package fails the whole
+    // installation.
     let names = [name] + (context.packages[batch] ?? []).filter { $0 != name }
     let skip = binary.map { "! command -v \(Shell.quote($0)) || return 0\n" }
     return (isFallback ? skip ?? "" : "") + mask + start
@@ -158,7 +165,8 @@ extension Package: HostResource {
   private var preparation: String {
     guard let repository else { return "" }
     switch manager {
-    // zypper can import keys by itself, but then it trusts those of all repositories.
+    // zypper's automatic key import would trust the keys of all repositories, so import only this
+    // one.
     case "zypper": return "import_key \(Shell.quote(repository)) || return 1\n"
     case "yum": return "forget_lists \(Shell.quote(repository)) || return 1\n"
     default: return ""

@@ -8,7 +8,7 @@ package struct RequiredBinary: Sendable, Equatable {
   package var path: String
   /// The packages that may provide the binary.
   package var packages: [String]
-  /// The file that makes the host use it.
+  /// The configuration file that refers to the binary.
   package var configuration: String
   package var reason: String
 

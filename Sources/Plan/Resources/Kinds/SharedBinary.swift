@@ -10,9 +10,10 @@ struct SharedBinary: Sendable {
   private let digest: Digest
   private let paths: [String]
 
-  /// Returns the shared binaries among all resources of a host.
+  /// Returns the binaries among a host's resources that can be hard links to one file.
   ///
-  /// Links have one mode. Other software that overwrites one of them would change all.
+  /// They must have the same mode, because hard links share it. None may be replaceable by other
+  /// software, because overwriting one link would change all of them.
   static func all(in desired: [Resource]) -> [Digest: Self] {
     var groups: [Digest: [Binary]] = [:]
     for case .binary(let binary) in desired { groups[binary.digest, default: []].append(binary) }
@@ -28,17 +29,18 @@ struct SharedBinary: Sendable {
     Shell.command([digest.hex] + paths.flatMap { [$0, Binary.seal(of: $0)] })
   }
 
-  /// A command that succeeds if one of the names has the contents, so that no upload is needed.
+  /// A command that succeeds if the binary is already installed at one of `paths`, so that no
+  /// upload is needed.
   var search: String { "find_installed \(names)" }
 
-  /// Returns the statements that install one of the names.
+  /// Returns the statements that install the shared binary at `binary.path`.
   func installation(of binary: Binary) -> String {
     let place = ManagedPath(binary.path)
     let path = Shell.quote(binary.path)
     let cached = HostScript.cachePath(digest)
     let fetching = Shell.command([cached, digest.hex, binary.url ?? "-", binary.path])
-    // Only these steps need the functions, so the steps define them. mv rejects two links to one
-    // file.
+    // The shell functions are defined inline, because only these steps need them. The
+    // `is_same_file` case exists because mv fails if source and target are hard links to one file.
     return """
       \(Self.functions)
       \(search) || cached \(fetching) || return 1

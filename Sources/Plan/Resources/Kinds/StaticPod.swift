@@ -32,7 +32,7 @@ extension StaticPod: HostResource {
   }
 
   package static func removal(of entry: ManifestEntry) -> String {
-    // In its pod, etcd runs as root.
+    // The etcd pod ran as root, so its data must be handed over to the etcd user.
     let data = entry.id.name == "etcd" ? ["/var/lib/etcd", "etcd:etcd"] : []
     return "end_pod \(Shell.command([entry.id.name] + data)) || return 1\n"
   }

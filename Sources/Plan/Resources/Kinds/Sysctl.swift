@@ -5,9 +5,10 @@ package import Values
 /// A kernel setting, changed now and set again at boot by a drop-in; `reset` restores the old
 /// value.
 package struct Sysctl: Sendable, Equatable {
-  /// `net.ipv4.ip_forward`.
+  /// The key, such as `net.ipv4.ip_forward`.
   ///
-  /// With `*`, it is for interfaces that come and go. Only its drop-in is then compared and undone.
+  /// A `*` matches network interfaces, which come and go. For such a key, plans compare only the
+  /// drop-in, and `reset` undoes only the drop-in.
   package var key: String
   package var value: String
   /// Whether the kernel may lack the key, because a module is missing or a container hides it.
@@ -58,8 +59,8 @@ extension Sysctl: HostResource {
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     var differences = Differences()
     let found = observed["value"].map { $0.normalizedBlanks }
-    // This run or a later boot may load the module that adds the key. The drop-in is useful in both
-    // cases, and systemd-sysctl ignores missing keys.
+    // A missing optional key is not drift, but it still gets its drop-in: this run or a later boot
+    // may load the module that adds the key, and systemd-sysctl ignores missing keys.
     if !optional || found != nil { differences.compare("value", found, value.normalizedBlanks) }
     if observed["dropin.sha256"] != Digest(of: dropInBytes).hex { differences.add("kept at boot") }
     guard !differences.isEmpty else { return nil }

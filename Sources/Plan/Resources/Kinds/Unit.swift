@@ -10,11 +10,11 @@ package struct Unit: Sendable, Equatable {
   /// After each start, the host stores a digest of them as the unit's configuration hash. The hash
   /// shows the next run whether an interrupted one left a restart pending.
   package var dependsOn: [ResourceID]
-  /// The files that the unit reads at its start although its component does not list them: those of
-  /// the user, and those that are about to be removed.
+  /// Files that the unit reads at startup but that its component does not list in `dependsOn`:
+  /// user-provided files, and files that are about to be removed.
   ///
-  /// Their changes require a restart too. The configuration hash leaves them out, so that finding
-  /// one more restarts nothing.
+  /// Changing them requires a restart too. They are not part of the configuration hash, so merely
+  /// adding a file to this list does not restart the unit.
   package var otherFiles: [ResourceID] = []
   /// The files that the unit reads again when it reloads; changes of them need no restart.
   package var rereads: [File]
@@ -24,8 +24,8 @@ package struct Unit: Sendable, Equatable {
   /// Whether changes reload the unit instead of restarting it, as for oneshot units that stay
   /// active.
   package var reloads: Bool
-  /// A command that finds out with the argument `check` whether the unit's settings are still
-  /// active.
+  /// A command that, when run with the argument `check`, verifies that the unit's settings are
+  /// still in effect.
   ///
   /// It exits with 0, or prints what is missing.
   package var check: String?
@@ -38,10 +38,12 @@ package struct Unit: Sendable, Equatable {
   /// The mode of kube-proxy, if the unit runs it: rules of another mode are removed before it
   /// starts.
   package var proxyMode: String?
-  /// Shell statements that wait for something before a run starts the unit; not before a restart.
+  /// Shell statements that wait for a precondition before the unit starts; restarts skip them.
   package var awaiting: String?
-  /// The host's configuration hash with the notes of this renewal; nil in other runs, which make a
-  /// new one.
+  /// During a certificate renewal, the host's existing configuration hash plus the original
+  /// fingerprints of the renewed files.
+  ///
+  /// It is nil in other runs, which compute a new hash.
   package var renewedConfigHash: UnitConfigHash?
   package var reason: String
 
@@ -77,10 +79,11 @@ extension Unit: HostResource {
   package var prior: PriorState { .unit(name) }
   package var fingerprint: Digest { Digest(of: name) }
 
-  /// Returns the configuration hash of a successful start: a digest of the files that the unit
-  /// reads only then, and another of the files that it reads again.
+  /// Returns the configuration hash to store after a successful start.
   ///
-  /// Of a dependency that is not a resource of the host, only the name counts.
+  /// It has one digest for the files that the unit reads only at startup, and another for the files
+  /// that it reads again on reload. A dependency that is not among the host's resources contributes
+  /// only its name.
   package func configHash(_ fingerprints: [ResourceID: Digest]) -> String {
     guard var renewed = renewedConfigHash else {
       return startConfigHash(of: dependsOn, fingerprints) + rereadConfigHash
@@ -101,7 +104,7 @@ extension Unit: HostResource {
     Digest(of: ids.sorted().map { "\($0)\0\(fingerprints[$0]?.hex ?? "")\n" }.joined()).hex
   }
 
-  /// Empty, or `-` and a digest.
+  /// The hash suffix for the files in `rereads`: `-` and their digest, or empty if there are none.
   private var rereadConfigHash: String {
     rereads.isEmpty
       ? "" : "-\(Digest(of: rereads.map { "\($0.path)\0\(Digest(of: $0.bytes))\n" }.joined()))"
@@ -191,7 +194,7 @@ extension Unit: HostResource {
       switch change.action {
       case .restart: "restart"
       case .reload: "reload-or-restart"
-      // A unit that is just starting may have read the previous certificates.
+      // Restart instead: a unit that is still activating may have read the previous certificates.
       case .start where renewedConfigHash != nil: "restart"
       case .create, .update, .start, .remove: "start"
       }
@@ -218,8 +221,8 @@ extension Unit: HostResource {
 
   /// Whether a unit that was there before Kubewright may run again after a reset.
   ///
-  /// The units of a cluster that `kubewright adopt` took over would bring the node back into it, or
-  /// start it without data.
+  /// The units of a cluster that `kubewright adopt` took over may not: they would rejoin the node
+  /// to that cluster, or start the cluster without its data.
   static func returns(_ entry: ManifestEntry) -> Bool { !adopted.contains(entry.id.name) }
 
   private static let adopted: Set = [

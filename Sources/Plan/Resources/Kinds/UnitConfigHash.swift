@@ -2,12 +2,12 @@
 
 import Values
 
-/// A unit's configuration hash, with the notes that renewals have added to it.
+/// A unit's configuration hash, plus the records that certificate renewals have appended to it.
 ///
-/// A renewal knows only the credentials of a unit, so it cannot compute a new hash. It records the
-/// credentials' fingerprints from when the hash was computed, so the hash still shows whether any
-/// other file has changed. The text is `STAMP[+FILE:FINGERPRINT]...[+pending]`, with a digest of
-/// the file's id.
+/// A renewal knows only the credentials of a unit, so it cannot compute a new hash. Instead, it
+/// records the fingerprints that the credentials had when the hash was computed. A later run
+/// recomputes the hash with those to see whether any other file has changed. The text is
+/// `STAMP[+FILE:FINGERPRINT]...[+pending]`, where `FILE` is a digest of the file's id.
 package struct UnitConfigHash: Sendable, Equatable {
   private static let unknown = "unknown"
   private static let pending = "pending"
@@ -55,7 +55,7 @@ package struct UnitConfigHash: Sendable, Equatable {
 }
 
 extension ApplyRequest {
-  /// The configuration hashes that units have while their files change; nil for none.
+  /// The configuration hashes to store while the units' files are changing; nil deletes a hash.
   ///
   /// The script sets them before the first step, so that the next run restarts the units if this
   /// one is interrupted.
@@ -72,7 +72,8 @@ extension ApplyRequest {
       var configHash = unit.renewedConfigHash ?? UnitConfigHash(nil)
       guard restarts || configHash.start != nil && unit.follows.contains(where: changed.contains)
       else { return nil }
-      // `up` renews too, and a timer must finish that.
+      // `up` also renews certificates. Mark such restarts as pending too, so that a renewal run by
+      // a timer can finish them if `up` is interrupted.
       let isRenewed =
         unit.renewedConfigHash != nil
         || !renewed.isDisjoint(with: unit.dependsOn)

@@ -2,11 +2,11 @@
 
 package import Values
 
-/// A directory with the files of a tar archive that is compressed with zstd, or with xz if its name
+/// A directory unpacked from a tar archive that is compressed with zstd, or with xz if its name
 /// ends in `.xz`.
 ///
-/// It is replaced as a whole. A file in it names the archive; Kubewright neither replaces nor
-/// removes a directory without that file.
+/// The directory is replaced as a whole. A marker file in it identifies the archive; Kubewright
+/// neither replaces nor removes a directory without that marker.
 package struct UnpackedArchive: Sendable, Equatable {
   package var directory: String
   /// The archive's path on the host; a `Binary` installs it.
@@ -63,7 +63,8 @@ extension UnpackedArchive: HostResource {
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
     guard observed["stamp"] != nil else { return change(.create, "unpack \(archive)") }
     if replaces(observed) { return change(.update, "another release") }
-    // An update would drain the node, and pods cannot stop without their sandbox binaries.
+    // Plan the repair as `.create`: `.update` would drain the node first, and pods cannot stop
+    // while their sandbox binaries are missing.
     return observed["value"] == nil ? nil : change(.create, "unpack again: a program is missing")
   }
 

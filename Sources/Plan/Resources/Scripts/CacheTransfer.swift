@@ -12,12 +12,12 @@ package enum CacheTransfer {
 
   // MARK: Downloads
 
-  /// A line of the script that downloads.
+  /// A line of output from the download script.
   package enum Report: Sendable, Equatable {
     case verified(Digest)
     /// The cache has a member of an archive that the host has verified; `start` is its first bytes.
     case unpacked(key: Digest, digest: Digest, size: Int, start: [UInt8])
-    /// The bytes of the downloads that are not finished.
+    /// The number of bytes received so far for unfinished downloads.
     case received(Int)
     case failed(String)
 
@@ -44,7 +44,8 @@ package enum CacheTransfer {
       }
     }
 
-    /// curl's error messages may contain the password of a proxy.
+    /// Messages for curl's exit codes, used because curl's own messages may contain a proxy
+    /// password.
     ///
     /// Source: curl(1), EXIT CODES.
     private static let curlErrors = [
@@ -55,9 +56,10 @@ package enum CacheTransfer {
     ]
   }
 
-  /// Whether hosts may try to download a binary.
+  /// Whether hosts may try to download a binary themselves.
   ///
-  /// A mirror without TLS is on the operator's machine, and a mirror's password stays there.
+  /// They may not if the URL is plain HTTP, which means that the mirror runs on the operator's
+  /// machine, or if it contains a password, which must not leave that machine.
   package static func canDownload(_ binary: Binary) -> Bool {
     guard let url = binary.url, url.hasPrefix("https://") else { return false }
     return !url.dropFirst("https://".count).prefix { $0 != "/" }.contains("@")
@@ -65,7 +67,8 @@ package enum CacheTransfer {
 
   /// Returns a script that downloads all `binaries` at the same time, and prints `Report`s.
   ///
-  /// It uses the proxy that `desired` sets for packages, which the host may not have yet.
+  /// The script embeds the package proxy settings from `desired`, because their file may not be
+  /// installed on the host yet.
   package static func download(_ binaries: [Binary], desired: [Resource]) -> String {
     var proxy = ""
     for case .file(let file) in desired where file.path == Package.proxySettings {
@@ -79,7 +82,8 @@ package enum CacheTransfer {
       let name: Digest = binary.member?.key ?? binary.digest
       files[file, default: []] += [name.hex, parts.count > 1 ? "\(parts[1])" : "-"]
     }
-    // A download must not fill the disk. An archive may hold much more than its wanted members.
+    // Limit the file size so that a download cannot fill the disk. The 256 MiB margin is for
+    // archives, which may hold much more than the wanted members.
     let blocks = ((binaries.map(\.size).max() ?? 0) + 256 << 20) / 512
     let downloads = files.sorted { $0.key < $1.key }.map {
       "download \($0.key) \(Shell.command($0.value)) &\n"
@@ -126,7 +130,7 @@ package enum CacheTransfer {
     "\(HostScript.cachePath(binary)).\(piece.hex)"
   }
 
-  /// The exit code of `join` if the pieces give a file with another digest.
+  /// The exit code of `join` if the assembled file has the wrong digest.
   package static let otherDigest: Int32 = 3
 
   /// Returns a script that assembles a binary from its uploaded pieces.

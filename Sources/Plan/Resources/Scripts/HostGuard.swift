@@ -18,7 +18,8 @@ package struct HostGuard: Sendable, Equatable {
     case known(id: String)
   }
 
-  /// The output of a script that did nothing, with `HostScript.foreignExitCode`.
+  /// The text that a script prints when the guard refuses to run it and exits with
+  /// `HostScript.foreignExitCode`.
   package static let refusal: String = "kubewright-mistaken"
   /// The lines around the script inside a guard.
   package static let opening: String = "\n# The guarded script begins.\n"
@@ -34,10 +35,10 @@ package struct HostGuard: Sendable, Equatable {
   package let machine: Machine
   private let home: StateLocation?
 
-  /// `owner` is the digest of the cluster's first CA.
+  /// Creates a guard for the cluster whose first CA has the digest `owner`.
   ///
-  /// The state directory `isOnFlash` if the host loses its root file system at every boot, and in
-  /// `image` if the host has one.
+  /// Set `isOnFlash` if the host loses its root file system at every boot, and so keeps its state
+  /// directory on flash. `image` is the flash image that holds the directory, if there is one.
   package init(
     cluster: String,
     owner: Digest?,
@@ -70,8 +71,9 @@ package struct HostGuard: Sendable, Equatable {
   /// Returns a script that runs `script` under the host's lock, after a check of cluster, owner and
   /// identity.
   ///
-  /// Output and exit code are those of `script`, which must not take the lock itself. No part of it
-  /// runs if it is cut off. The first check keeps the lock and its directory off other machines.
+  /// Output and exit code are those of `script`, which must not take the lock itself. Nothing runs
+  /// if the script arrives truncated. The check also runs before locking, so that the lock and its
+  /// directory are never created on the wrong machine.
   package func locked(_ script: String) -> String {
     """
     \(ChangeScript.cutOffTrap)

@@ -39,15 +39,16 @@ extension HostScript {
       context.changed.insert(change.id)
       changes.append(change)
     }
-    // A file that must not exist may be a script that would undo the other changes. A static pod
-    // ends right before the service that replaces it.
+    // Removals go first, because a file that must not exist may be a script that would undo the
+    // other changes. Static pods are the exception: each stops right before the service that
+    // replaces it starts.
     func isFirst(_ change: Change) -> Bool {
       change.action == .remove && change.id.kind != StaticPod.kind
     }
     return changes.filter(isFirst) + removals + changes.filter { !isFirst($0) }
   }
 
-  /// Returns what is different when a host that has `old` gets `new`.
+  /// Returns the changes needed to take a host from the resources `old` to `new`.
   package static func changes(from old: [Resource], to new: [Resource]) -> [Change] {
     let previous = Dictionary(old.map { ($0.id, $0) }, uniquingKeysWith: { first, _ in first })
     let new = new.map { resource in
@@ -84,10 +85,11 @@ extension HostScript {
       }
   }
 
-  /// Returns whether an image stays although it is not among `desired`.
+  /// Returns a predicate for the container images that stay although they are not in `desired`.
   ///
-  /// During an upgrade, pods of the previous release still start on nodes, which may reach no
-  /// registry. Kubelets remove unused images when a disk gets full, and `reset` removes all.
+  /// Nodes keep old images, because pods of the previous release still start during an upgrade, and
+  /// a node may have no registry access. Kubelets remove unused images when a disk gets full, and
+  /// `reset` removes all of them.
   private static func keepsImages(_ desired: [Resource]) -> (ResourceID) -> Bool {
     let isNode = desired.contains { $0.id.kind == ContainerImage.kind }
     return { isNode && $0.kind == ContainerImage.kind }

@@ -22,7 +22,7 @@ extension HostScript {
     var reader = ObservationReader()
     for line in text.byteLines {
       guard reader.read(line) else {
-        // These lines have the contents of a file, or their digest.
+        // Do not quote these lines in the error: they contain a file's contents or digest.
         let verb = ["content ", "block ", "sha256 ", "stamp "].first { line.hasPrefix($0) }
         let shown = verb.map { $0 + "…" } ?? line
         throw Failure(
@@ -154,7 +154,7 @@ private struct ObservationReader {
   }
 
   private mutating func set(_ label: String, _ name: String, _ value: String) -> Bool {
-    // `7.dropin` is another file of resource 7.
+    // A label such as `7.dropin` refers to a secondary file of resource 7.
     if let dot = label.firstIndex(of: ".") {
       let inner = label[label.index(after: dot)...]
       return set(String(label[..<dot]), "\(inner).\(name)", value)

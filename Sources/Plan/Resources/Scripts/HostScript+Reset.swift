@@ -11,7 +11,8 @@ extension HostScript {
   package static func reset(cluster: String, manifest: [ManifestEntry]) -> String {
     var steps = Steps()
     let latestFirst = Array(manifest.reversed())
-    // Removing images needs the runtime. Containers survive it, and use the other resources.
+    // Images go first, because removing them needs a running runtime. Containers outlive the
+    // runtime's unit and use the other resources, so they go before those.
     let order: [(ManifestEntry) -> Bool] = [
       { $0.id.kind == ContainerImage.kind && !ContainerImage.isDocker($0) },
       { $0.id.kind == Unit.kind }, { $0.id.kind == Footprint.kind },

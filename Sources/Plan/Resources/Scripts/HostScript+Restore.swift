@@ -3,7 +3,8 @@
 import Values
 
 extension HostScript {
-  /// Returns the boot script of a host on which only `persistentPath` survives a reload.
+  /// Returns the boot script of a host, such as a switch, on which only `persistentPath` survives a
+  /// reload (reboot).
   ///
   /// Files, binaries and data are in `persistentPath`. The script restores the rest of `desired`
   /// with the same statements as `apply`: links, directories, users, kernel settings, lines in
@@ -33,7 +34,7 @@ extension HostScript {
       cluster: cluster,
       functions: steps.functions + [again],
       definitions: steps.definitions,
-      // The script is in the image, so the image is mounted.
+      // No need to mount the flash image: this script is stored in it, so it is mounted already.
       home: StateLocation(in: desired).map { StateLocation(target: $0.target) },
       main: "  failed=0\n" + steps.calls(by: "again")
         + "  [ \"$failed\" -eq 0 ] || stop \"$failed things could not be brought back\"\n"
@@ -47,7 +48,7 @@ extension Resource {
   /// Whether the resource survives a reload.
   fileprivate func outlivesReload(keeping persistentPath: String) -> Bool {
     switch self {
-    // These resources are in the directory, or below a link to it.
+    // These resources are stored in `persistentPath`, directly or through a symlink.
     case .file, .binary, .flashImage: true
     // A host that loses its root file system at every boot installs no packages.
     case .package, .keptPackages, .rpmKey: true
@@ -56,7 +57,7 @@ extension Resource {
     // Kubewright does not install this binary.
     case .requiredBinary: true
     case .unpacked: false
-    // The data has its owner since the service was taken over.
+    // The data's owner was changed once, when the etcd service was adopted, and that persists.
     case .etcdData: true
     case .link(let link): link.path.hasPrefix(persistentPath + "/") || id == StateLocation.linkID
     case .directory(let directory): directory.path.hasPrefix(persistentPath + "/")

@@ -32,7 +32,7 @@ package enum HostScript {
   /// The directory for the spec, the state and the downloads of the boot script.
   package static let bootDirectory = stateDirectory + "/boot"
 
-  /// Returns the path of a binary until it is installed.
+  /// Returns the path at which a host caches a binary until it is installed.
   package static func cachePath(_ digest: Digest) -> String {
     "\(stateDirectory)/cache/\(digest.hex)"
   }

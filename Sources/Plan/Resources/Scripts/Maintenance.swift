@@ -5,7 +5,7 @@ import Values
 /// Work on a host's operating system, which changes none of the cluster's resources.
 package enum Maintenance: Sendable, Equatable {
   case updatePackages(manager: String)
-  /// Does nothing if the host has another boot ID by now.
+  /// Reboots the host, unless its boot ID shows that it has already rebooted.
   case reboot(from: String)
 
   private static let functions = Shell.library(PackageResources.maintenance_sh)

@@ -13,10 +13,13 @@ package struct ObservationScript: Sendable {
   private var batches: [Batch] = []
   private var functions: [String] = []
 
-  /// The functions rebuild their arguments for each item, so that long lists take quadratic time.
+  /// The maximum number of items per call.
+  ///
+  /// The shell functions rebuild their argument list for each item, so long lists take quadratic
+  /// time.
   private static let batchSize = 64
 
-  /// Adds `item`, whose words are arguments of `function`, which `shell` defines.
+  /// Queues the arguments `item` for a batched call of `function`, whose source code is `shell`.
   mutating func add(_ item: [String], to function: String, definedBy shell: String) {
     if !functions.contains(shell) { functions.append(shell) }
     if let index = batches.lastIndex(where: { $0.function == function }) {

@@ -2,9 +2,9 @@
 
 package import Values
 
-/// A host that serves binaries from its cache to other hosts, by an sshd of its own.
+/// A host that serves binaries from its cache to other hosts through a dedicated sshd.
 ///
-/// Its keys exist only as long as it serves, and allow nothing but reading these files.
+/// The SSH keys exist only while the relay runs, and allow nothing but reading these files.
 package struct Relay: Sendable {
   private let address: IPAddress
   private let port: Int

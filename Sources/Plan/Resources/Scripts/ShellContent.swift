@@ -22,7 +22,8 @@ enum ShellContent {
 
   /// Quotes plain words too, so that all contents look the same.
   private static func quote(_ text: String) -> String {
-    // Scalars, because a quote and a combining mark after it are one Character.
+    // Split by Unicode scalar, because a quote followed by a combining mark is a single Character
+    // and would not be escaped.
     let parts = text.unicodeScalars.split(separator: "'", omittingEmptySubsequences: false)
     return "'" + parts.map(String.init).joined(separator: "'\\''") + "'"
   }

@@ -13,7 +13,8 @@ struct StateLocation: Equatable {
   let target: String
   var image: FlashImage?
 
-  /// Whether a resource holds the manifest, so that no step may remove it.
+  /// Whether a resource is the state directory's link or image, which no step may remove because
+  /// the manifest is stored there.
   static func includes(_ id: ResourceID) -> Bool { id == linkID || id.kind == FlashImage.kind }
 
   /// Shell statements that make `$state` a link to `target`.
@@ -37,10 +38,11 @@ extension StateLocation {
 extension HostScript {
   /// Returns a script that prints the `digests` that the host's cache has, one per line.
   ///
-  /// A shared binary also counts if one of its names is installed.
+  /// A shared binary also counts if it is installed under one of its paths.
   ///
-  /// The cache has only verified files. The script removes those that `desired`, which has all
-  /// resources of the host, does not need: earlier releases, and plans that somebody interrupted.
+  /// The cache has only verified files. The script deletes those that `desired` does not need, such
+  /// as earlier releases and leftovers of interrupted runs. `desired` must therefore list all
+  /// resources of the host.
   package static func cached(_ digests: [Digest], desired: [Resource]) -> String {
     let shared = SharedBinary.all(in: desired)
     let tests = digests.map { digest -> String in

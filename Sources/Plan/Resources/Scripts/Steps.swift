@@ -38,7 +38,7 @@ extension ManifestEntry {
     Self.kinds.first { $0.kind == id.kind }
   }
 
-  /// Whether this version has its kind.
+  /// Whether this version of Kubewright knows the entry's resource kind.
   var isKnown: Bool { type != nil }
 
   private static let kinds: [any HostResource.Type] = [
@@ -61,7 +61,7 @@ extension ManifestEntry {
 struct ChangeScript {
   var title: String
   var cluster: String
-  /// The digest of the cluster's CA, which the host must trust; nil for scripts of any operator.
+  /// The digest of the cluster's CA, which the host must trust; nil skips this ownership check.
   var authority: Digest?
   var functions: [String]
   var definitions: String
