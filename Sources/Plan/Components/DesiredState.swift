@@ -8,8 +8,8 @@ import Values
 package enum DesiredState {
   /// The components in the order in which a host gets them.
   ///
-  /// The kubelet starts before the components that its first pods can wait for. Up to 1.23 it first
-  /// looks for Docker, which takes 5 s on hosts without it.
+  /// The kubelet comes before the components that its first pods can wait for, because it starts
+  /// slowly: up to 1.23 it first looks for Docker, which takes 5 s on hosts without it.
   static let components: [any Component.Type] = [
     HTTPProxy.self, SystemPreparation.self, DataMounts.self, TimeService.self, Etcd.self,
     EtcdSnapshots.self,

@@ -17,7 +17,7 @@ struct Credentials: Sendable {
   /// All files, with certificates before the kubeconfig that refers to them.
   var files: [Resource] { followed + read }
 
-  /// Returns a unit that depends on nothing else.
+  /// Returns a unit that depends only on these credentials.
   func unit(_ name: String) -> Unit {
     Unit(
       name: name,
@@ -128,16 +128,16 @@ extension HostContext {
     of leaves: [LeafName],
     rereadSince feature: Feature
   ) -> Credentials {
-    // Open connections keep the previous certificate for up to five minutes, which is too long if it
-    // has expired.
+    // An expired certificate needs a restart, because after a reload open connections keep using it
+    // for up to five minutes.
     let follows =
       Catalog.standard.has(feature, at: minor) && pki.expiredLeaves.isDisjoint(with: leaves)
     return follows ? Credentials(followed: certificate) : Credentials(read: certificate)
   }
 
-  /// Returns a kubeconfig (0600) and the files that it names, if the component rereads them.
+  /// Returns a kubeconfig (0600), with separate certificate files if the component can reload them.
   ///
-  /// Kubeconfigs of December 2026 and before contain the certificate. They stay until it is
+  /// Kubeconfigs from December 2026 and before embed the certificate, and are kept until it is
   /// renewed.
   func access(
     at path: String,
@@ -235,9 +235,10 @@ extension HostContext {
     )
   }
 
-  /// Returns nil if the file may have another release than the spec asks for.
+  /// Returns the binary's release; nil if it may differ from the one that the spec asks for.
   ///
-  /// A site may have only a previous default, and a directory may have any release of a plugin.
+  /// A download site may have only a previous default release, and a local directory may have any
+  /// release of a plugin.
   private func release(of binaryName: String, from url: String?) -> String? {
     guard let software = Software(ofFile: binaryName) else { return nil }
     let wanted: String = cluster.version(of: software)

@@ -8,8 +8,8 @@ extension HostContext {
   /// Falls back to the host's installed files for optional artifacts that no source has now.
   ///
   /// Components then render the same resources as with a working source, so a failed download
-  /// removes nothing. The user's image archives are a part of the spec: they stay only if a
-  /// directory that may have them cannot be read.
+  /// removes nothing. A missing image archive of the user counts as removed from the spec, unless a
+  /// directory that may contain it cannot be read.
   package mutating func keep(_ manifest: [ManifestEntry], hasUnreadDirectory: Bool) {
     installed = Set(manifest.map(\.id.atUsualPath))
     for tool in EtcdSnapshots.tools(of: cluster) { keep(tool, in: Layout.binaries) }

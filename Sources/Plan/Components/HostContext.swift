@@ -15,7 +15,7 @@ package struct HostContext: Sendable {
     case everything
     /// The resources of `Component.renewable`, which need only the spec, the facts and the keys.
     case credentials
-    /// The CAs and certificates of etcd and the API server, for the same reason.
+    /// The CAs and certificates of etcd and the API server, which need the same few inputs.
     case servers
   }
 
@@ -28,7 +28,7 @@ package struct HostContext: Sendable {
   ///
   /// The state directory records them, so they never change.
   package let podSubnets: [String: PerFamily<CIDR>]
-  /// Rendered once for all hosts if there are many.
+  /// The files that are the same on all hosts, and so need to be rendered only once.
   package let shared: SharedFiles
   /// The binaries for this host's architecture, by name (`kube-apiserver`, `etcd`, `pause.tar`, …).
   package internal(set) var binaries: [String: BinaryFile]
@@ -70,11 +70,11 @@ package struct HostContext: Sendable {
     self.cluster = cluster
     self.host = host
     var facts = facts
-    // Many hosts of clusters with IPv4 alone drop all IPv6.
+    // An IPv6 firewall counts only if the cluster uses IPv6: many IPv4-only hosts drop all IPv6.
     if eks?.isIPv6 == true || host.nodeIPs.all.contains(where: { $0.family == .ipv6 }) {
       facts.filtersInput = facts.filtersInput || facts.filtersIPv6Input == true
     }
-    // EOS always filters, but not yet in the first moments after a reload.
+    // EOS always filters, even if a probe right after a reload found no rules yet.
     if host.profile(by: facts) == .eos { facts.filtersInput = true }
     self.facts = facts
     self.pki = pki
@@ -171,7 +171,7 @@ package enum Stage: String, Sendable, CaseIterable, Codable, Comparable {
   case workers
   /// Pod subnets, labels and taints of registered nodes, through the API; hosts do not change.
   case nodes
-  /// Add-ons and the manifests of the spec; hosts do not change.
+  /// Add-ons and the manifests of the spec; hosts only lose a kube-proxy that these replace.
   case addons
 
   /// The role of the hosts whose services start in this stage; nil: no service starts.

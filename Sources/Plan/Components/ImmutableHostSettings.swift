@@ -27,8 +27,9 @@ package struct ImmutableHostSettings: Sendable, Equatable {
 
   /// Reads the settings from a host's resources and their observed state.
   ///
-  /// `observed` is nil for the desired state. Otherwise the host's kubelet must have run, because
-  /// an interrupted run lists everything before it begins.
+  /// `observed` is nil for the desired state. Otherwise the node settings count only if the kubelet
+  /// has run, because the manifest of an interrupted run also lists resources that were never
+  /// installed.
   package init(_ resources: [ResourceID], observed: [ResourceID: Observation]? = nil) {
     let ids = Set(resources)
     func has(_ unit: String) -> Bool { ids.contains(ResourceID(kind: Unit.kind, name: unit)) }

@@ -6,8 +6,8 @@ import Values
 
 /// The flags and fields that the spec gives the components of one host, and the keys that set them.
 ///
-/// They override Kubewright's values. Settings that must not be overridden can only repeat
-/// Kubewright's values, and are omitted.
+/// They override Kubewright's values. Settings that Kubewright owns are omitted here, because the
+/// spec may only repeat Kubewright's value for them.
 struct UserSettings {
   private let context: HostContext
 

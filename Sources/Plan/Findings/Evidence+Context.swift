@@ -23,7 +23,7 @@ extension Evidence {
     }
   }
 
-  /// Only the first broken finding about a host gets its differences and its last resort.
+  /// Adds each host's recent changes and the rebuild remedy, but only to its first broken finding.
   func completing(_ findings: [Finding]) -> [Finding] {
     let byName: [String: HostEvidence] = Dictionary(hosts.map { ($0.name, $0) }) { $1 }
     var described: Set<String> = []

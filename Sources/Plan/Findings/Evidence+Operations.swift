@@ -81,7 +81,7 @@ extension Evidence {
   private static let unstarted: Set<String> = [
     ServiceDown.name, ServerDown.name, EtcdDown.name, EtcdDataMissing.name,
   ]
-  /// The rules whose remedies need no run.
+  /// The rules whose remedies are manual, and need no Kubewright command.
   private static let manual: Set<String> = [
     ClockSkew.name, DiskFull.name, DiskReadOnly.name, DiskMissing.name,
   ]
@@ -98,10 +98,11 @@ extension Evidence {
     case .up, .rotation, .restore(_, .started): return isDrained || Self.undone.contains(fault.rule)
     case .stop(let held, _): return isDrained && host == held
     case .reboot(_, let pending, let booting):
-      // Without a run that waits for it, a host that does not come back needs attention.
+      // A rebooting host's faults are hidden only while a run waits for it; otherwise they need
+      // attention.
       return isDrained && pending.contains(host) || activity.isRunning && booting.contains(host)
     case .restore(_, .dataIsBack):
-      // A finding with a log is about a service that has tried to start.
+      // A finding with a log is not hidden: its service has tried to start, and failed.
       return Self.undone.contains(fault.rule)
         || Self.unstarted.contains(fault.rule) && fault.log == nil
     case .restore(_, .stopped):
@@ -110,6 +111,8 @@ extension Evidence {
     }
   }
 
+  /// Returns the finding with remedies that are safe while a restore has stopped the cluster.
+  ///
   /// The usual remedies would start the cluster with `up`, or begin another restore.
   private static func whileStopped(_ fault: Finding) -> Finding {
     guard !manual.contains(fault.rule) else { return fault }

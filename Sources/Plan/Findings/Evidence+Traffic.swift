@@ -12,7 +12,7 @@ extension Evidence {
   ]
 
   func mayBeBlocked(_ finding: Finding) -> Bool {
-    // A service without a log is only stopped.
+    // A finding without a log means that the service is simply stopped, not waiting for a peer.
     let waitsForPeer: Bool =
       [ServerDown.name, EtcdDown.name].contains(finding.rule) && finding.log != nil
     return finding.severity == .broken && (waitsForPeer || Self.trafficRules.contains(finding.rule))

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A finding that a host is broken, in the form that the health check between hosts compares.
+/// A fault of a host, in the form that a rollout's health check compares with the host's baseline.
 package struct HostFault: Sendable, Equatable {
   package let rule: String
   package let what: String
@@ -15,7 +15,8 @@ package struct HostFault: Sendable, Equatable {
 extension Evidence {
   /// Returns what is broken on each host, causes first.
   ///
-  /// Nothing is hidden: the evidence lacks the other hosts, and a repair may uncover an older fault.
+  /// Unlike `findings`, it does not hide consequences. The evidence may lack the other hosts, and
+  /// an older fault that a repair uncovers must not look new.
   package var faultsByHost: [String: [HostFault]] {
     var found: [String: [HostFault]] = [:]
     for rule in Self.rules {

@@ -36,7 +36,10 @@ package struct RecoveryReadiness: Sendable, Equatable {
   package let offHosts: LastEvent
   /// Whether the newest copy off the hosts has the credentials; nil if none is known.
   package let copyHasKeys: Bool?
-  /// Other machines and earlier Kubewright versions leave no record here, so this is never `never`.
+  /// When the last backup was made.
+  ///
+  /// Without a record it is `unknown`, not `never`: backups by other machines or earlier Kubewright
+  /// versions are not recorded here.
   package let backup: LastEvent
   package let keys: Keys
   private let hasCopyCommand: Bool

@@ -14,7 +14,8 @@ enum Remedies {
   static func rebuild(_ host: HostSpec) -> [String] {
     let rebuild: String =
       "\(rebuildCommand(host.name)), which drains the node and reinstalls it"
-    // A new system would also lose etcd's data.
+    // Reinstalling the OS is suggested only for pure workers, because a server could lose etcd's
+    // data.
     guard host.roles == [.worker] else { return [rebuild] }
     return [
       rebuild,
@@ -40,14 +41,15 @@ enum Remedies {
         && !EtcdDamaged.isDamaged($0, in: evidence)
     }
     func age(_ host: HostEvidence) -> Int { host.sample?.etcdAge ?? .max }
-    // Hosts are not asked in the same second.
+    // Ages within 5 s count as equal, because the hosts are not sampled at the same moment.
     let tolerance = 5
     let newest = intact.filter { age($0) - tolerance <= intact.map(age).min() ?? 0 }
     let survivor = newest.first { $0.member.value != nil } ?? newest.first
     var snapshots: [String: HostSnapshot] = [:]
     for host in members {
       guard var snapshot = host.sample?.snapshot else { continue }
-      // The timer also snapshots a member without a leader, whose data no longer advances.
+      // A snapshot's data is no newer than the member's last write: the timer also snapshots a
+      // member without a leader, whose data no longer advances.
       snapshot.ageSeconds = max(snapshot.ageSeconds, host.sample?.etcdAge ?? 0)
       snapshots[host.name] = snapshot
     }

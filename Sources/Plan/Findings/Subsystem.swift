@@ -2,7 +2,9 @@
 
 import Spec
 
-/// A part of a cluster that can break; the texts are the names of hosts, unless they have a label.
+/// A part of a cluster that can break.
+///
+/// Unlabeled associated values are host names.
 enum Subsystem: Sendable, Hashable {
   /// The credentials that this machine needs to access the cluster.
   case keys

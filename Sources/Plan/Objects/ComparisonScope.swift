@@ -23,7 +23,7 @@ package struct ComparisonScope: Sendable {
   var only: Set<String>?
   /// The objects that are neither changed nor removed.
   var held: Set<String> = []
-  /// The objects in which operators keep their fields.
+  /// The objects in which fields set by Kubernetes operators do not count as differences.
   var settled: Set<String> = []
   var hooks: [APIObject] = []
   package let pruning: Pruning

@@ -15,14 +15,16 @@ package struct DesiredObjects: Sendable {
   var own: [APIObject] = []
   package let order: ChartOrder
   let pruning: ComparisonScope.Pruning
-  /// The entries of the spec that name another tool.
+  /// The charts that the spec hands over to another tool, such as Helm or Flux.
   var handedOver: [ChartSpec] = []
   package let method: ApplyMethod
   /// The minor of the spec.
   package var minor: Minor?
   /// Whether our own kube-proxies replace those of kubeadm.
   package var replacesProxy = false
-  /// Whether only changing releases are pruned; no later run would find their obsolete objects.
+  /// Whether objects that have left the spec are kept.
+  ///
+  /// Releases that change are still pruned, because no later run would find their obsolete objects.
   var keepsOthers = false
   package var sharedKeys = SharedKeys()
   /// The only CAs that extension API servers may trust; nil if others may stay.
@@ -49,7 +51,7 @@ package struct DesiredObjects: Sendable {
     )
   }
 
-  /// How many charts were rendered for the cluster as it is.
+  /// How many leading charts were rendered against the live cluster, and are not just predictions.
   package var readyCharts: Int { releases.prefix { !$0.isForecast }.count }
 
   /// Leaves out the add-ons, manifests and charts that the API server rejects.
@@ -57,7 +59,8 @@ package struct DesiredObjects: Sendable {
   package mutating func holdRejected(in comparison: ObjectComparison) throws {
     let needed: [Failure] = comparison.rejected.filter { $0.stage != .addons }.map(\.failure)
     guard needed.isEmpty else { throw Failures(needed) }
-    // The pods of a chart may define kinds when they start.
+    // Unknown kinds are tolerated while a chart is due, because its pods may create CRDs when they
+    // start.
     let awaited: [APIObject] = releases.contains(where: \.isDue) ? comparison.withoutKind : []
     for (object, _, failure) in comparison.rejected where !awaited.contains(object) {
       held.add(object, of: order, rejectedWith: failure)
@@ -67,10 +70,13 @@ package struct DesiredObjects: Sendable {
     }
   }
 
-  /// An object that is left out may be the successor of one that the spec no longer has.
+  /// Whether objects that have left the spec are removed.
+  ///
+  /// They are kept while any object is skipped, because that object may be their replacement.
   private var prunes: Bool { !keepsOthers && held.reasons.isEmpty }
 
-  /// Returns the lines for add-ons, manifests and charts, of which `ready` can be applied.
+  /// Returns the plan's lines for add-ons, manifests and charts; the first `ready` charts can be
+  /// applied.
   ///
   /// `namespaces` has the live objects of the comparison's `hookNamespaces`, by path.
   package func lines(_ comparison: ObjectComparison, ready: Int, namespaces: [String: JSONValue])
@@ -131,7 +137,9 @@ package struct DesiredObjects: Sendable {
     return lines
   }
 
-  /// The lines of the plan for a new cluster, whose charts wait until templates can see it.
+  /// The lines of the plan for a new cluster.
+  ///
+  /// Charts wait for the next plan, when their templates can query the cluster.
   package var creations: [Stage: [ObjectChange]] {
     var own = own
     switch pruning {

@@ -8,10 +8,11 @@ import Spec
 import Values
 
 extension ChartOrder {
-  /// Returns the lines of the plan, from which the steps of the run follow.
+  /// Returns the lines of the plan, from which the steps of the run are derived.
   ///
-  /// `change` returns nil for an unchanged object. Manifests among `late` need a kind or an
-  /// account that a chart may bring. All that follows the first `ready` charts is for the next plan.
+  /// `change` returns nil for an unchanged object. Manifests in `late` come after the charts,
+  /// because they need a CRD or a service account that a chart may create. Everything after the
+  /// first `ready` charts is left to the next plan.
   func lines(
     ready: Int,
     late: Set<String> = [],
@@ -90,7 +91,7 @@ extension ObjectChange {
     )
     change.identity = object.identity
     change.runsOrReplaces = object.groupKind == GroupKind("Job.batch")
-    // The list follows from the other objects, so there is nothing to review.
+    // The ApplySet's ConfigMap is derived from the other objects, so there is nothing to review.
     if ApplySet.isParent(object) { change.parts = [] }
     return change
   }
@@ -127,7 +128,8 @@ extension ObjectChange {
   }
 
   /// Whether the change runs, replaces and destroys no more than the plan has shown.
-  /// - Throws: `Failure` (`step`) if it does, and the plan had seen the cluster.
+  /// - Throws: `Failure` (`step`) if it does more, unless the plan was made without reading the
+  ///   cluster (`isBlind`).
   package func isCovered(by shown: ObjectChange?, isBlind: Bool) throws -> Bool {
     guard let shown else { return false }
     let losses = Set(self.losses.map(\.name)).subtracting(shown.losses.map(\.name))

@@ -63,7 +63,7 @@ package struct ObjectComparison: Sendable {
     return changes
   }
 
-  /// The changing namespaces whose new level could refuse the pods of delete hooks.
+  /// The changing namespaces whose new Pod Security level could reject the pods of delete hooks.
   package var hookNamespaces: [Pending] {
     (pending[.addons] ?? []).filter {
       $0.object.groupKind == GroupKind("Namespace") && chartRemoval.runsPods(in: $0.object.name)
@@ -91,7 +91,8 @@ package struct ObjectComparison: Sendable {
     removals = chartRemoval.removals + jobs + chartRemoval.records
   }
 
-  /// Returns the identities of the objects whose fields only an upgrade could make known.
+  /// Returns the identities of the objects that fail schema validation, which only an upgrade could
+  /// fix.
   package static func schemaErrors(among outcomes: [ObjectDryRun.Outcome]) -> [String] {
     let prerequisites = Prerequisites(outcomes)
     return outcomes.compactMap { outcome -> String? in
@@ -114,7 +115,8 @@ package struct ObjectComparison: Sendable {
     return result
   }
 
-  /// Returns the deletions that must come before `object`, each with what both objects need.
+  /// Returns the deletions that must come before `object`, each with the port, address or claim it
+  /// frees.
   func predecessors(of object: APIObject) -> [(identity: String, resource: String)] {
     let needed: Set<String> =
       removals.isEmpty ? [] : object.exclusiveResources(sharing: sharedClaims)
@@ -136,7 +138,9 @@ package struct ObjectComparison: Sendable {
     )
   }
 
-  /// The objects whose deletion may come early; the pre-delete hooks of a chart may need all its objects.
+  /// The objects that may be deleted early.
+  ///
+  /// Those of a chart with pre-delete hooks may not, because the hooks may need any of them.
   private var movable: [APIObject] {
     let hooked: [String] = chartRemoval.due.filter { $0.event == .before && !$0.hooks.isEmpty }.map(
       \.chart.release

@@ -25,14 +25,17 @@ package struct ObjectDryRun: Sendable {
   }
 
   var object: APIObject
-  /// The object without the ignored fields of the live object, whose values no plan may show.
+  /// The object as rendered, without the ignored fields that are copied from the live object.
+  ///
+  /// Diffs use it, because a plan must not show the values of those fields.
   var rendered: APIObject?
   let resource: APIResources.Entry
   /// nil if the API server has no dry runs.
   let method: ApplyMethod?
   /// nil unless the object is a Job.
   let run: JobRuns.State?
-  /// Whether its chart and values are unchanged, so that operators keep their fields.
+  /// Whether its chart and values are unchanged, so that fields set by Kubernetes operators are
+  /// kept.
   let isSettled: Bool
   /// The live object.
   var present: JSONValue?
@@ -45,14 +48,15 @@ package struct ObjectDryRun: Sendable {
 
   /// An object that the API server cannot read now counts as different.
   package func outcome(unreadable failure: Failure) -> Outcome {
-    // The pod of a conversion webhook may run again after this run has repaired its node.
+    // This is not an error: a conversion webhook may be down only until this run repairs its node.
     let why = TerminalText.escape(failure.why ?? failure.what)
     return .pending(pending("if it differs: the API server cannot read it now, \(why)"))
   }
 
   package mutating func note(present: JSONValue?) {
     self.present = present
-    // The record of a Job needs its content as it was rendered.
+    // Jobs do not take on live fields, because the record of a Job's run needs its rendered
+    // content.
     guard let present, run == nil else { return }
     rendered = object
     object = object.keepingIgnoredFields(of: present)
@@ -67,7 +71,8 @@ package struct ObjectDryRun: Sendable {
   /// Returns a dry-run creation, if that would reveal more about why `request` was rejected.
   package func creation(after result: ApplyResult?) -> Request? {
     guard case .refused(let refusal)? = result else { return nil }
-    // The API server validates nothing in a namespace that this run has yet to create.
+    // The API server validates nothing in a namespace that does not exist yet, so try another
+    // namespace.
     if refusal.isMissingGround, resource.isNamespaced { return creation(in: Self.spareNamespace) }
     return refusal.isInvalid && present != nil ? creation(in: object.namespace) : nil
   }
@@ -84,7 +89,8 @@ package struct ObjectDryRun: Sendable {
       return refused(other)
     case .refused(let refusal) where refusal.mayPass || refusal.isUntriable:
       return untried()
-    // Admission also checks objects that do not change.
+    // Admission may reject even an unchanged object, which does not matter, as it will not be
+    // applied.
     case .refused where isUnchanged: return untried()
     case .refused(let refusal) where refusal.isInvalid && present != nil:
       return refusedUpdate(refusal, creation: other)
@@ -139,9 +145,11 @@ package struct ObjectDryRun: Sendable {
   )
     -> Outcome
   {
-    // The API server validates an object before it finds the name taken.
+    // A 409 means that the object is valid, because the API server validates before it checks the
+    // name.
     if let other, other.status != 409 {
-      // The live object has the ports and addresses that a new one would need.
+      // Usually report the update's error: the creation may fail only because the live object holds
+      // the ports and addresses that it needs.
       return refused(run == nil || other.mayPass ? refusal : other)
     }
     if run == .unrecorded || run == .otherContent { return .pending(replacement()) }

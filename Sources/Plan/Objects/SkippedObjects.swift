@@ -5,9 +5,10 @@ package import Releases
 import Spec
 package import Values
 
-/// The objects that a run leaves out: the API server rejects them, or deletes their namespaces.
+/// The objects that a run skips, because the API server rejects them or their namespace is
+/// terminating.
 ///
-/// A chart is left out as a whole, so that its hooks run when its objects can follow.
+/// A chart is skipped as a whole, so that its hooks run only when its objects can be applied too.
 package struct SkippedObjects: Sendable {
   package private(set) var identities: Set<String> = []
   /// `NAMESPACE/NAME` of each release.

@@ -95,8 +95,8 @@ package struct SpecObjects: Sendable {
   package func desired(_ releases: [Release], beside manifests: [APIObject]?, _ live: Live) throws
     -> DesiredObjects
   {
-    // Kubewright's DNS is kept even if another DNS is detected: its service may have been recreated
-    // without our label.
+    // If another DNS is detected, Kubewright's DNS objects are not pruned. The detected Service may
+    // be Kubewright's own, recreated without its label.
     let others =
       live.hasForeignDNS ? try wanted(manifests, hasForeignDNS: false).values.flatMap(\.self) : []
     let wanted = try wanted(
@@ -134,8 +134,7 @@ package struct SpecObjects: Sendable {
     let own = (ClusterObjects.all(cluster, keeping: keeping) + access).map {
       APIObject($0.content, reason: $0.reason)
     }
-    // On EKS the operator may lack permission for the ConfigMap that lists the kinds of our
-    // objects.
+    // EKS gets no ApplySet, because the operator may lack permission to write its ConfigMap.
     guard let addons else { return own.isEmpty ? [:] : [.objects: own] }
     var objects: [Stage: [APIObject]] = [.objects: own]
     if let manifests {

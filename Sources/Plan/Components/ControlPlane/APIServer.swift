@@ -44,7 +44,9 @@ package enum APIServer: Component {
       ]).staged(.controlPlane)
   }
 
-  /// The CAs are only read: they show whether the state directory is out of date.
+  /// Returns the resources of a certificate renewal.
+  ///
+  /// The CA files are included only to detect an outdated state directory; they are not changed.
   package static func renewable(_ context: HostContext) throws -> [StagedResource] {
     guard context.isControlPlane else { return [] }
     return try [CertificateFiles.clusterCA(context)].staged(.prepare)
@@ -54,8 +56,8 @@ package enum APIServer: Component {
 
   /// Returns the unit file.
   ///
-  /// A unit that lists all etcd members is kept during an outage, when the cluster may need this
-  /// API server.
+  /// During an outage, an existing unit that lists all etcd members is kept, to avoid restarting an
+  /// API server that the cluster may need.
   private static func unitFile(_ context: HostContext) throws -> File {
     func render(_ urls: [String]) throws -> File {
       try unit(context, etcd: urls).serverFile(
@@ -166,8 +168,8 @@ package enum APIServer: Component {
       .set("service-account-key-file", tokenKeysPath),
       .set("service-account-lookup", "true"),
     ]
-    // In 1.11 the first two flags need an alpha feature gate, and in 1.12 audiences do not default
-    // to the issuer.
+    // The flags in `bound` are set only if `--api-audiences` exists. In 1.11 the issuer and signing
+    // key flags need an alpha feature gate, and in 1.12 audiences do not default to the issuer.
     let hasAudiences = Catalog.standard.has(
       flag: "api-audiences",
       of: .apiServer,

@@ -50,7 +50,8 @@ package enum Admission {
     switch podSecurity {
     case .baseline, .restricted: Catalog.standard.fact(.podSecurityAPIVersion, at: minor).isEmpty
     case .privileged: false
-    // Clusters of 1.22 have run without these policies, and their pods must not be refused.
+    // By default, PodSecurityPolicy is off once PodSecurity is a default plugin. Existing 1.22
+    // clusters have run without the policies, and enabling them could reject their pods.
     case nil: !Catalog.standard.defaultAdmissionPlugins(at: minor).contains("PodSecurity")
     }
   }

@@ -8,13 +8,16 @@ import Values
 
 /// How the API server treats clients without a certificate or a service account's token.
 ///
-/// Anonymous clients can read only its health, so load balancers need no credentials. Before
-/// Kubernetes 1.32, their access cannot be limited to that, so they have none. The limit needs a
-/// file, and so do several OIDC issuers. The API server refuses the flags for OIDC beside it.
+/// Anonymous clients can read only the health endpoints, so load balancers need no credentials.
+/// Before Kubernetes 1.32, anonymous access cannot be limited to those, so it is disabled. That
+/// limit needs an AuthenticationConfiguration file, and so do several OIDC issuers. With the file,
+/// the API server rejects the `--oidc-*` flags.
 enum Authentication {
   private static let providerCA = "\(Layout.pki)/oidc-ca.crt"
 
-  /// With the file, the API server accepts all of these; with flags, only RS256 by default.
+  /// The OIDC signing algorithms that the API server accepts with a configuration file.
+  ///
+  /// With flags they must be listed, because the default is only RS256.
   private static let algorithms = "RS256,RS384,RS512,ES256,ES384,ES512,PS256,PS384,PS512"
 
   private static func showsHealth(_ context: HostContext) -> Bool {
@@ -71,7 +74,7 @@ enum Authentication {
       .set("oidc-client-id", oidc.clientID),
       .set("oidc-signing-algs", algorithms),
       .set("oidc-username-claim", oidc.usernameClaim),
-      // An empty value would stand for the issuer's URL.
+      // "-" disables the prefix; an empty value would make the issuer's URL the prefix.
       .set("oidc-username-prefix", oidc.usernamePrefix.isEmpty ? "-" : oidc.usernamePrefix),
       .set("oidc-groups-claim", oidc.groupsClaim),
       .set("oidc-groups-prefix", oidc.groupsPrefix),

@@ -102,7 +102,7 @@ package enum ClusterObjects {
     if host.roles.contains(.controlPlane) {
       roles[Catalog.standard.fact(.controlPlaneLabel, at: minor)] = ""
     }
-    // Pods may select a role by a value such as `true`.
+    // The spec's value for a role label wins, because pods may select it by a value such as `true`.
     return labels.merging(roles) { own, _ in own }
   }
 }

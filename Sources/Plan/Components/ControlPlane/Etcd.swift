@@ -69,8 +69,9 @@ package enum Etcd: Component {
 
   /// Returns the stage that writes the marker file for the member's data.
   ///
-  /// Adopted and restored members have data from the beginning. If an interrupted run had left them
-  /// without the file, the next one would restart them without the check.
+  /// Adopted and restored members already have data, so they get the file in the etcd stage. If a
+  /// run were interrupted before it wrote the file, the next run would restart them without the
+  /// startup check of `isGuarded`.
   private static func bootstrappedStage(_ context: HostContext) -> Stage {
     let hasData = context.facts.etcdData != nil || context.etcdInitialCluster?.isRestored == true
     return hasData ? .etcd : .controlPlane
@@ -80,8 +81,8 @@ package enum Etcd: Component {
   ///
   /// Initial members start a new etcd cluster if they find no data. After a boot without the disk
   /// of /var/lib/etcd, they would start empty and lose all API objects. Members that joined later
-  /// ask the others. Initial members that predate this check are unchanged, because adding it would
-  /// restart them.
+  /// need no check, because they contact the existing members instead. Initial members that predate
+  /// this check are unchanged, because adding it would restart them.
   private static func isGuarded(_ context: HostContext) -> Bool {
     let paths = context.facts.paths
     let initial = context.etcdInitialCluster
@@ -162,7 +163,8 @@ package enum Etcd: Component {
     }
     if let unsupported { service.append(("Environment", "ETCD_UNSUPPORTED_ARCH=\(unsupported)")) }
     if hasHiddenPeers(context) {
-      // Any certificate of etcd's CA is good enough, as it is for clients.
+      // Skips the check of peer addresses: any certificate from etcd's CA is accepted, as for
+      // clients.
       let name = Catalog.standard.etcdPeerAddressSetting(at: version)
       service.append(("Environment", "\(name)=true"))
     }
@@ -179,7 +181,7 @@ package enum Etcd: Component {
 
   /// Whether the member has to accept peers from addresses that are not in their certificates.
   ///
-  /// A cluster that always had one member needs no restart for it.
+  /// It is false if the cluster has always had one member, which avoids a needless restart.
   private static func hasHiddenPeers(_ context: HostContext) -> Bool {
     let members = [
       context.cluster.hosts(with: .etcd).count, context.etcdInitialCluster?.members.count ?? 1,
@@ -234,10 +236,10 @@ package enum Etcd: Component {
     return own > 0 ? own : own == 0 ? 2 << 30 : .max
   }
 
-  /// The default for that limit.
+  /// Returns the default size limit of the database in bytes.
   ///
-  /// It is above etcd's default of 2 GiB, which a cluster with many events fills, and below what a
-  /// 32-bit process can map.
+  /// On 64-bit hosts it is above etcd's default of 2 GiB, which a cluster with many events fills.
+  /// On 32-bit hosts it is below what a process can map.
   private static func sizeLimit(on architecture: Architecture) -> Int {
     switch architecture {
     case .amd64, .arm64: 4 << 30

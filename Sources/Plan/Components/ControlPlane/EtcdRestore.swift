@@ -7,7 +7,7 @@ package import Values
 
 /// The scripts of one restore.
 ///
-/// They run under a host's guard, which sets `$state`.
+/// They run under a `HostGuard`, which sets `$state`.
 package struct EtcdRestore: Sendable, Equatable {
   /// The task of a script; the shell function `restore_NAME` explains each.
   package enum Work: String, Sendable {
@@ -71,7 +71,7 @@ package struct EtcdRestore: Sendable, Equatable {
     return scripts
   }
 
-  /// The first line has the settings, and the last one the call.
+  /// Returns the script for `work`: a line of variables, the shell functions, and the call.
   package func script(_ work: Work, _ arguments: [String] = []) -> String {
     let variables: [String] = settings.map { "\($0.key)=\(Shell.quote($0.value))" }.sorted()
     let call: String = Shell.command(["restore_\(work.rawValue)"] + arguments)

@@ -6,9 +6,10 @@ import Values
 
 /// Chooses the members of etcd that an API server uses.
 ///
-/// etcd's client sends requests to all its URLs in turn, so one silent member in the list stalls
-/// the API server. But it connects only to the first address of a name that accepts the connection.
-/// So /etc/hosts gives one name to all members, with the host's own first.
+/// etcd's client sends requests to all its URLs in turn, so one unresponsive member in the list
+/// stalls the API server. For a name with several addresses, however, it uses only the first
+/// address that accepts the connection. So /etc/hosts maps one name to all members, with the local
+/// member first.
 ///
 /// Source: etcd, client/v3/internal/resolver; Go, net.Dial.
 package enum EtcdServers {
@@ -51,8 +52,10 @@ package enum EtcdServers {
     return Array(members[own...] + members[..<own]).map { "\($0.nodeIP) \(name)" }
   }
 
-  /// Returns nil if load balancers cannot see readiness: they would keep an API server whose member
-  /// hangs.
+  /// Returns the name that all members share in /etc/hosts.
+  ///
+  /// It is nil if load balancers cannot check readiness anonymously, because they would then keep
+  /// using an API server whose member hangs.
   private static func name(in cluster: ClusterSpec) -> String? {
     let minor = cluster.kubernetes.version.minor
     return Catalog.standard.has(.anonymousPaths, at: minor) ? cluster.etcdName : nil

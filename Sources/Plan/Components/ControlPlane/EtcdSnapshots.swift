@@ -42,7 +42,7 @@ package enum EtcdSnapshots: Component {
 
   /// Returns the script that saves an adopted cluster's data from its member on `host`.
   ///
-  /// A takeover that `isResumed` keeps the snapshot from its beginning.
+  /// With `isResumed`, the snapshot taken when the interrupted takeover began is kept.
   package static func script(beforeTakeoverOf host: HostSpec, isResumed: Bool) -> String {
     Shell.library(PackageResources.adoption_snapshot_sh)
       + "\nsave_adopted \(Shell.quote(host.nodeIP.host)) \(isResumed ? "resumed" : "new") </dev/null\n"

@@ -19,7 +19,9 @@ package enum EtcdSpace: String, Sendable, Encodable {
 }
 
 extension Etcd {
-  /// Prints a hash of the member's data; the JSON gateway of etcd 3.4 has no path for that.
+  /// The script that prints a hash of the member's data.
+  ///
+  /// It is needed because the JSON gateway of etcd 3.4 has no endpoint for the hash.
   package static let hashScript: String =
     Shell.library(PackageResources.etcd_space_sh) + "\netcd_hash\n"
 }

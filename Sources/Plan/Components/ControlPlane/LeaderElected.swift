@@ -100,9 +100,10 @@ struct LeaderElected: Sendable {
     )
   }
 
-  /// Makes the start fail if the component rejects a setting, so that `up` stops at the first host.
+  /// Delays the end of the start, so that it fails if the component exits because of a bad setting.
   ///
-  /// The component does not tell systemd when it is ready, and the API works without it.
+  /// `up` then stops at the first host. Nothing else would show the failure: the component does not
+  /// tell systemd when it is ready, and the API works without it.
   private static let startupDelay = (key: "ExecStartPost", value: "/bin/sleep 5")
 
   /// Whether the port authenticates clients; otherwise it is disabled.

@@ -59,8 +59,10 @@ package enum MaintenanceService: Component {
     return ([.directory(home)] + files + [.unit(running)]).staged(.prepare)
   }
 
-  /// The initial spec has no patch release, so that the service does not restart itself during an
-  /// upgrade.
+  /// Returns the minimal spec with which the service finds the shared state at its first start.
+  ///
+  /// Its patch version is always 0, so that a patch upgrade does not change the file and restart
+  /// the service that runs the upgrade.
   private static func firstSpec(_ context: HostContext) -> String {
     """
     apiVersion: kubewright/v1alpha1

@@ -29,8 +29,8 @@ enum PodSecurityDefaults {
           "name": "PodSecurity",
           "configuration": [
             "apiVersion": .string(version(context.cluster)), "kind": "PodSecurityConfiguration",
-            // The warnings reach users who create Deployments, because Deployments are not
-            // rejected.
+            // `enforce` rejects only pods, so users who create a Deployment need `warn` to see the
+            // problem.
             "defaults": ["enforce": .string(level), "warn": .string(level)],
             "exemptions": ["namespaces": ["kube-system"]],
           ],

@@ -90,7 +90,8 @@ enum PodSecurityPolicies {
   }
 
   private static let baseline: JSONValue = [
-    // Only the kinds that every minor with this API supports, because it rejects others.
+    // Only volume types that every minor with PodSecurityPolicy knows: the API rejects unknown
+    // ones.
     "volumes": [
       "configMap", "downwardAPI", "emptyDir", "persistentVolumeClaim", "projected", "secret",
     ],

@@ -8,7 +8,10 @@ import Values
 
 /// Lets the controller manager sign approved certificate signing requests, if the spec says so.
 enum RequestSigning {
-  /// Not `ca.crt`, which has two certificates while the CA is replaced: a signer accepts only one.
+  /// The path of the signer's certificate and key, without the extension.
+  ///
+  /// `ca.crt` cannot be used: it has two certificates during a CA rotation, and a signer accepts
+  /// only one.
   private static let base = "\(Layout.pki)/request-signer"
 
   private static func isOn(_ context: HostContext) -> Bool {

@@ -15,7 +15,8 @@ package enum ServiceNetwork {
     (object?["spec"]?["cidrs"]?.array ?? []).compactMap(\.string).compactMap { CIDR($0) }
   }
 
-  /// Returns an object for the spec's networks if they are wider than the API server's `first` ones.
+  /// Returns a ServiceCIDR for the spec's networks if they are wider than the default ones,
+  /// `first`.
   package static func objects(_ cluster: ClusterSpec, beside first: [CIDR]) -> [ClusterObject] {
     let wanted: [CIDR] = cluster.network.serviceCIDRs.all
     guard !first.isEmpty, first != wanted, first.allSatisfy(cluster.network.hasServices) else {

@@ -13,7 +13,7 @@ package enum VirtualIP: Component {
   private static let unit = "kubewright-keepalived.service"
   private static let check = "\(Layout.kubernetes)/keepalived-check"
 
-  /// Returns the number that distinguishes this address from others in its subnet: its last byte.
+  /// Returns the VRRP virtual router ID for the address: its last byte, or 255 if that is 0.
   package static func routerID(of address: IPAddress) -> Int {
     address.octets.last.flatMap { $0 == 0 ? nil : Int($0) } ?? 255
   }
@@ -56,9 +56,9 @@ package enum VirtualIP: Component {
     return interface
   }
 
-  /// Returns the facts of another machine, with an interface for the virtual IP of `host`.
+  /// Adapts another machine's facts to `host`, by adding an interface for the virtual IP.
   ///
-  /// It is named like that machine's first one, or else eth0.
+  /// The interface is named like that machine's first one, or else eth0.
   package static func sample(_ facts: HostFacts, for host: HostSpec, in cluster: ClusterSpec)
     -> HostFacts
   {
@@ -116,8 +116,8 @@ package enum VirtualIP: Component {
       rereads: [configuration],
       reason: "The virtual IP works as long as one API server is ready."
     )
-    // All hosts know a new peer before its API server is ready. Otherwise the peer would receive no
-    // VRRP advertisements and claim the address too.
+    // This is in the first stage, so that all hosts know a new peer before its API server is ready.
+    // Otherwise the peer would receive no VRRP advertisements and claim the address too.
     return
       (CertificateFiles.directories(context)
       + [package, .package(curl), .file(script), .file(configuration), file, .unit(unit)])
@@ -144,11 +144,11 @@ package enum VirtualIP: Component {
     """
   }
 
-  /// Returns the configuration, whose second line the probe reads.
+  /// Returns keepalived's configuration; the host probe reads the virtual IP from its second line.
   ///
-  /// The address has the full prefix length, so the host's own connections never come from it. A
-  /// packet with a TTL of 255 has passed no router, so it is not from a pod on another host. With
-  /// IPv6, keepalived sends a lower one.
+  /// The address is a /32 or /128, so the host never uses it as the source of its own connections.
+  /// `min_ttl 255` accepts only packets that have passed no router, which excludes pods on other
+  /// hosts. It is not set for IPv6, where keepalived sends a lower hop limit.
   private static func configuration(
     _ context: HostContext,
     _ address: IPAddress,

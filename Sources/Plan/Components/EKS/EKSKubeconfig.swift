@@ -34,8 +34,8 @@ package enum EKSKubeconfig {
   /// Returns the environment of the credential plugin that gets a kubelet's tokens.
   package static func environment(of eks: EKSMembership) -> [String: String] {
     var eks = eks
-    // Credential plugins sign tokens for this host name without a request, and EKS rejects a VPC
-    // endpoint's.
+    // A VPC endpoint for STS is not passed on. The plugin only signs the host name into the token
+    // and never connects to it, and EKS rejects tokens that are signed for a VPC endpoint.
     if eks.stsEndpoint?.contains(".vpce.") == true { eks.stsEndpoint = nil }
     return settings(of: eks).merging(eks.hybrid?.environment ?? [:]) { $1 }
   }

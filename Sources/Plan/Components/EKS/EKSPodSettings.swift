@@ -12,7 +12,7 @@ import Values
 enum EKSPodSettings: Component {
   static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard context.eks != nil else { return [] }
-    // AWS has half of this value, which would lower the default of Ubuntu.
+    // AWS's nodes use half of this value, but that would lower Ubuntu's default.
     let maps = Sysctl(
       key: "vm.max_map_count",
       value: "1048576",

@@ -75,7 +75,7 @@ package struct UserData: Sendable {
       )
     }
     var network = cluster.network
-    // On EKS, the pod network is derived from the control plane setting.
+    // The CNI setting is left at its default, because `controlPlane.eks` implies the pod network.
     network.cni = NetworkSpec().cni
     let spec = ClusterSpec(
       name: cluster.name,

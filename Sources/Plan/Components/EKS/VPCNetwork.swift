@@ -114,8 +114,10 @@ enum VPCNetwork: Component {
     }
   }
 
-  /// Before release 1.20.1, the CNI gives each pod a fixed ARP entry for an address that udev may
-  /// still replace.
+  /// A link file that keeps udev from changing the MAC addresses of veth interfaces.
+  ///
+  /// Before release 1.20.1, the VPC CNI gives each pod a static ARP entry, which such a change
+  /// breaks.
   private static let macAddresses = file(
     "/etc/systemd/network/70-kubewright-pods.link",
     "[Match]\nDriver=veth\n\n[Link]\nMACAddressPolicy=none",

@@ -133,11 +133,12 @@ struct FlashPlacement {
     )
   }
 
-  /// The ID of the user etcd.
+  /// The fixed UID of the user etcd.
   ///
-  /// Its data keeps the ID, but the list of users is lost at every reload.
+  /// Files on flash keep their owner's UID, but the list of users is lost at every reload.
   ///
-  /// It is etcd's port, which most systems assign neither to services nor to people.
+  /// The number is etcd's port, which most systems use as a UID neither for services nor for
+  /// people.
   private static let etcdNumber = 2379
 
   // MARK: Restoring at boot

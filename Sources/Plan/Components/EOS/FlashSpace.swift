@@ -17,10 +17,10 @@ package struct FlashSpace: Sendable {
   /// The maximum image size, because FAT32 files must be smaller than 4 GiB.
   private static let largestImageMiB: Int = 4032
 
-  /// The growth of data directories.
+  /// The space reserved for each data directory, in MiB.
   ///
-  /// etcd keeps five logs of 64 MiB and prepares a sixth. Its database and snapshots get 128 MiB,
-  /// and a restore needs 256 MiB beside them.
+  /// etcd keeps five write-ahead log files of 64 MiB and preallocates a sixth. Its database and
+  /// snapshots get 128 MiB, and a restore needs another 256 MiB.
   private static let growthMiB: [ResourceID: Int] = [
     ProtectedData.etcd.resource.id: 768, ProtectedData.auditLogs.resource.id: 32,
   ]

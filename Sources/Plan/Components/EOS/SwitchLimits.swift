@@ -4,7 +4,7 @@ package import Facts
 package import Spec
 import Values
 
-/// The limits that leave memory and flash to the switch's own job.
+/// The limits that keep enough memory and flash free for EOS itself.
 ///
 /// The settings of the spec's `kubelet.config` and `network.proxy.config` take precedence.
 package enum SwitchLimits {
@@ -23,7 +23,9 @@ package enum SwitchLimits {
     package var total: Int { system + kubernetes + eviction }
   }
 
-  /// Returns nil if the spec reserves resources itself, because the sum could exceed the memory.
+  /// Returns the memory to reserve on a switch.
+  ///
+  /// It is nil if the spec has its own reservations, because both together could exceed the memory.
   ///
   /// EOS itself uses 1.6 to 2.4 GiB on switches with 4 and 8 GB, and has its root file system and
   /// its logs in memory too. Source: `show version` in public snapshots of EOS 4.29 and 4.31.
@@ -32,7 +34,8 @@ package enum SwitchLimits {
       ["systemReserved", "kubeReserved"].contains { host.kubelet.config[$0]?["memory"] != nil }
       || ["system-reserved", "kube-reserved"].contains { host.kubelet.flags[$0] != nil }
     guard !isStated else { return nil }
-    // Another release of EOS reports a little more or less, which must not restart the kubelet.
+    // Round to 512 MiB: EOS releases report slightly different totals, which must not restart the
+    // kubelet.
     let total: Int = max(512, (facts.memoryMiB + 256) / 512 * 512)
     return Reservation(
       system: min(3072, total * 17 / 32),

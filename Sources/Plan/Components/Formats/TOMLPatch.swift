@@ -16,7 +16,7 @@ struct TOMLPatch {
 
   var text: String { lines.map { $0 + "\n" }.joined() }
 
-  /// Sets the last of `keys` in the table that the others name.
+  /// Sets a value; `keys` is the path of the table, followed by the name of the key.
   mutating func set(_ keys: [String], to value: JSONValue) {
     guard let key = keys.last.map(Self.name) else { return }
     let start = start(of: keys.dropLast())
@@ -32,7 +32,7 @@ struct TOMLPatch {
     }
   }
 
-  /// Returns the index after the table's name, which it adds if it is missing.
+  /// Returns the index of the line after the table's header, and adds the header if it is missing.
   private mutating func start(of table: ArraySlice<String>) -> Int {
     guard !table.isEmpty else { return 0 }
     let header = "[\(table.map(Self.name).joined(separator: "."))]"
@@ -53,7 +53,7 @@ struct TOMLPatch {
     case .array(let items): "[\(items.map(text(of:)).joined(separator: ", "))]"
     case .object:
       "{\(value.entries.map { "\(name($0.key)) = \(text(of: $0.value))" }.joined(separator: ", "))}"
-    // JSON allows this control character, and TOML does not.
+    // JSON allows an unescaped DEL character (U+007F), and TOML does not.
     case .null, .bool, .number, .largeInteger, .string:
       String(value.json.dropLast()).replacing("\u{7f}", with: "\\u007f")
     }

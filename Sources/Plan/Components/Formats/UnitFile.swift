@@ -40,10 +40,11 @@ struct UnitFile: Sendable {
     File(path: "\(Self.directory)/\(name)", text: text, mode: 0o600, reason: reason)
   }
 
-  /// Returns the file of a control plane's server.
+  /// Returns the unit file of a control-plane service, with its OOM score.
   ///
-  /// When memory runs out, the kernel kills pods first, as it does with kubeadm, but on a switch it
-  /// spares routing. Units of December 2026 and before stay until something else in them changes.
+  /// When memory runs out, the kernel kills pods before the service, as it does with kubeadm. On a
+  /// switch, it kills the service before EOS's routing agents. Unit files from December 2026 and
+  /// before lack the score, and are kept until something else in them changes.
   ///
   /// Source: kubernetes, pkg/kubelet/qos/policy.go, guaranteedOOMScoreAdj.
   func serverFile(_ context: HostContext, reason: String) -> File {
@@ -59,12 +60,13 @@ struct UnitFile: Sendable {
     return result
   }
 
-  /// Returns the file for a binary from the distribution, whose own SELinux domain may not use the
-  /// port of the API server.
+  /// Returns a unit file that runs a distribution's binary outside its usual SELinux domain.
   ///
-  /// systemd starts `env` as unconfined_service_t, from which no program changes its domain. The
-  /// policy of CentOS 7 may keep a service with NoNewPrivileges in init_t instead. On later
-  /// systems, a unit without `env` works too, with a denial in the audit log, and so may stay.
+  /// That domain may not use the API server's port. So the command starts with `env`, which systemd
+  /// runs as unconfined_service_t, and programs started from there stay in that domain. On CentOS
+  /// 7, NoNewPrivileges is dropped, because the policy may otherwise keep the service in init_t. On
+  /// later systems, an existing unit without `env` is kept: it works too, with a denial in the
+  /// audit log.
   ///
   /// Source: fedora-selinux/selinux-policy, unconfined.te; systemd issue 3845.
   func unconfinedFile(on facts: HostFacts, reason: String) -> File {
@@ -109,7 +111,7 @@ struct UnitFile: Sendable {
     var rest = word.unicodeScalars[...]
     if rest.first == "\"" { rest = rest.dropFirst().dropLast() }
     while let scalar = rest.popFirst() {
-      // `%%`, `$$` and what follows a backslash.
+      // Unescapes `%%`, `$$` and backslash sequences.
       guard "%$\\".unicodeScalars.contains(scalar), let next = rest.popFirst() else {
         result.append(scalar)
         continue
@@ -134,7 +136,8 @@ struct UnitFile: Sendable {
     if isPlain(word), !word.isEmpty { return word }
     var result = ""
     var needsQuotes = word.isEmpty
-    // Scalars, because a quote and a combining mark after it are one Character, as are CR and LF.
+    // Iterate over scalars: Swift treats a quote with a combining mark, or CR LF, as one Character,
+    // which no case would match.
     for scalar in word.unicodeScalars {
       switch scalar {
       case "%": result += "%%"

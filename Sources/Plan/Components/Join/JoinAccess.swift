@@ -27,7 +27,8 @@ package struct JoinAccess: Sendable {
     guard let key = pki.leaves[.admin]?.key else { return nil }
     self.cluster = cluster
     self.group = group
-    // The ID names the Secret, so a new token replaces the previous one.
+    // The ID is part of the Secret's name and does not depend on the key, so a new token replaces
+    // the previous one.
     id = Self.word(of: "\(cluster.name) \(group.name)", length: 6)
     secret = Self.word(of: "join token of \(group.name)\n\(key.revealText())", length: 16)
   }
@@ -77,7 +78,7 @@ package struct JoinAccess: Sendable {
       "token-id": encoded(id), "token-secret": encoded(secret),
       "usage-bootstrap-authentication": encoded("true"),
     ]
-    // The API server would write 1000 as 1k, so the number is odd.
+    // `| 1` keeps the number odd, because the API server would rewrite a value such as 1000 as 1k.
     let quota: JSONValue = ["hard": ["count/configmaps": .string("\((group.maximum + 20) | 1)")]]
     let rule: JSONValue = ["apiGroups": [""], "resources": ["configmaps"], "verbs": ["create"]]
     let role: JSONValue = [

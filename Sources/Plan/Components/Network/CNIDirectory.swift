@@ -7,9 +7,9 @@ package import Spec
 package enum CNIDirectory {
   /// Returns the paths of the files that a runtime would prefer to the cluster's own.
   ///
-  /// A runtime uses the first file in name order. Kubewright removes the examples of CRI-O itself.
-  /// On a member, Multus passes each pod on to the cluster's network; on a new host, it is a
-  /// leftover.
+  /// A runtime uses the first file in name order. CRI-O's example files do not count, because
+  /// Kubewright removes them. Multus does not count on an existing node, where it delegates each
+  /// pod to the cluster's network; on a new host, it is a leftover.
   package static func rivals(
     among names: [String],
     on host: HostSpec,
@@ -19,7 +19,8 @@ package enum CNIDirectory {
     var removed = host.runtime.engine == .crio ? CRIOFiles.packagedNetworks : []
     if isMember { removed += ["00-multus.conf", "00-multus.conflist"] }
     let own = cluster.network.cni.preset?.remains.paths ?? []
-    // On a new host, any file lets pods start before the preset has written its own.
+    // With a preset on a new host, every file counts, whatever its name: pods would start with it
+    // before the preset has written its own.
     let used: String? =
       cluster.network.podNetwork != nil
       ? InstalledPodNetwork.configuration

@@ -6,8 +6,8 @@ import Values
 
 /// The addresses from which the hosts of a cluster connect to each other.
 ///
-/// The routes of a host choose the source of its packets, so all of its addresses count. With IPv6
-/// their /64 networks count, because hosts take temporary addresses there.
+/// All addresses of a host are included, because its routes decide which one is the source. With
+/// IPv6 the whole /64 is included, because hosts also use temporary addresses in it.
 struct ClusterSourceAddresses: Sendable {
   /// The source addresses of etcd members and API servers.
   let servers: [CIDR]
@@ -45,7 +45,8 @@ struct ClusterSourceAddresses: Sendable {
 extension HostSpec {
   /// Returns the host's roles, and the roles of any server that it still runs.
   ///
-  /// Firewalls change in the first stage, long before another host has taken over.
+  /// Such a server must stay reachable: firewalls change in the first stage, long before another
+  /// host has taken over its role.
   package func servedRoles(by facts: HostFacts?) -> Set<Role> {
     let units = facts?.serverUnits ?? []
     return roles.union(HostService.all().filter { units.contains($0.unit) }.map(\.role))

@@ -2,11 +2,12 @@
 
 package import Resources
 
-/// The addresses of the pods that run when an adopted node gets Kubewright's pod network.
+/// Preserves the addresses of running pods when an adopted node gets Kubewright's pod network.
 ///
-/// host-local keeps a directory of leases for each network's name, and would assign them again. It
-/// ignores copies outside its subnet, and frees the others when their pods end.
-/// Source: plugins/ipam/host-local/backend/disk of containernetworking/plugins.
+/// The host-local plugin stores leases per network name, so under the new name it would assign
+/// these addresses again. The leases are therefore copied. The plugin ignores those outside its
+/// subnet, and frees the others when their pods end. Source: plugins/ipam/host-local/backend/disk
+/// of containernetworking/plugins.
 package enum ExistingPodIPs {
   private static let directory: String = "/var/lib/cni/networks"
 

@@ -11,7 +11,7 @@ struct FilterRule {
     case masquerade = "MASQUERADE"
     /// Skips the rest of the chain.
     case leave = "RETURN"
-    /// Jumps to the chain that accepts the addresses of nodes; no rule of firewalld does.
+    /// Jumps to the chain that accepts the addresses of nodes; never used in firewalld rules.
     case acceptNodes = "KUBEWRIGHT-NODES"
   }
 

@@ -50,9 +50,10 @@ package enum Firewalld: Component {
     resource(context).map { [$0] } ?? []
   }
 
-  /// A service that runs the network script after each reload, which may have emptied iptables.
+  /// Returns a service that runs the network script after each reload of firewalld.
   ///
-  /// Until then, etcd and the kubelet are open to all, and the node has no rules for services.
+  /// A reload may flush iptables. Until the script runs, etcd and the kubelet are open to all, and
+  /// the node has no rules for Services.
   static func follower(_ context: HostContext) -> [Resource] {
     guard let method = method(context.facts) else { return [] }
     // The busctl of hosts as old as CentOS 7 may keep its output in a buffer.
@@ -119,7 +120,8 @@ package enum Firewalld: Component {
       filters.first { $0.parent == parent }?.rules ?? []
     }
     var policies: [Policy] = []
-    // Open ports are open for both families.
+    // A firewalld port entry covers both IP families, so ports are taken from the first family
+    // only.
     let input =
       rules("INPUT", families[0])
       + families.dropFirst().flatMap { rules("INPUT", $0).filter { $0.opened == nil } }

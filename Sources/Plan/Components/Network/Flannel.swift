@@ -67,7 +67,8 @@ enum Flannel: PodNetworkFiles {
     return [
       // flanneld creates its key in /run/flannel, and restricts the file only afterwards.
       ("UMask", "0077"),
-      // At SIGTERM flanneld deletes the tunnel, and pods no longer reach other nodes.
+      // SIGKILL keeps the tunnel: on SIGTERM flanneld deletes it, and pods no longer reach other
+      // nodes.
       ("KillSignal", "SIGKILL"), ("SuccessExitStatus", "SIGKILL"),
     ]
   }
@@ -79,15 +80,16 @@ enum Flannel: PodNetworkFiles {
       "--kube-subnet-mgr", "--kubeconfig-file=\(kubeconfig)", "--net-config-path=\(settings)",
       "--iface=\(addresses[0])",
     ] + addresses.map { "--public-ip\($0.family == .ipv6 ? "v6" : "")=\($0)" }
-      // flanneld's rules would let pods reach etcd, before `NetworkScript` forbids that and allows
-      // the rest. Source: main.go of flannel 0.11, the first with this flag.
+      // flanneld's FORWARD rules would come first and let pods reach etcd. `NetworkScript` has
+      // rules that block etcd and allow the rest. Source: main.go of flannel 0.11, the first with
+      // this flag.
       + ["--iptables-forward-rules=false"]
   }
 
   static let rules: [JSONValue] = [
     ["apiGroups": [""], "resources": ["nodes"], "verbs": ["get", "list", "watch"]],
-    // flanneld records in its Node object how other nodes reach it. NodeRestriction forbids other
-    // nodes.
+    // flanneld records in its Node object how other nodes reach it. NodeRestriction keeps it from
+    // patching other Nodes.
     ["apiGroups": [""], "resources": ["nodes/status"], "verbs": ["patch"]],
   ]
 }

@@ -17,8 +17,8 @@ enum HTTPProxy: Component {
   /// Returns the files that make the host's runtime use the proxy; none without one.
   static func runtimeFiles(_ context: HostContext) throws -> [Resource] {
     guard context.cluster.network.httpProxy != nil else { return [] }
-    // Any user can read values set with `Environment`. The variables file is removed before this
-    // drop-in.
+    // `EnvironmentFile` hides a proxy password, whereas any user can read `Environment` values. The
+    // dash makes the file optional, because it is removed before this drop-in.
     let dropIn = File(
       path: "\(UnitFile.directory)/\(context.host.runtime.engine.unit).d/82-kubewright-proxy.conf",
       text: "# Written by kubewright.\n[Service]\nEnvironmentFile=-\(Package.proxySettings)\n",
@@ -79,7 +79,7 @@ enum HTTPProxy: Component {
     return [name]
   }
 
-  /// Returns the bytes as a part of a URL (RFC 3986, 2.1), without anything that quotes could end.
+  /// Percent-encodes the bytes (RFC 3986, 2.1), so that they are safe in a URL and inside quotes.
   private static func encoded(_ bytes: some Sequence<UInt8>) -> String {
     bytes.map { byte in
       byte.isLetter || byte.isDigit || "-._".utf8.contains(byte)

@@ -54,7 +54,9 @@ package enum KubeRouter: Component {
     )
   }
 
-  /// kube-router's `--cleanup-config` would also delete the IPVS services of kube-proxy.
+  /// The chains and ipsets to delete when kube-router is removed.
+  ///
+  /// Its own `--cleanup-config` is not used, because that also deletes kube-proxy's IPVS services.
   private static var footprint: Footprint {
     var result = Footprint(
       name: name,
@@ -97,8 +99,9 @@ package enum KubeRouter: Component {
 
   /// Returns the network script's functions for a host with `filters`, in one IP family.
   ///
-  /// kube-router accepts what the node's pods send before our chains see it. So the table mangle,
-  /// which comes earlier, repeats the rules that stop pods.
+  /// kube-router accepts packets from the node's pods before they reach Kubewright's filter chains.
+  /// So the rules that drop pod traffic are repeated in the mangle table, which is evaluated
+  /// earlier.
   static func functions(beside filters: [FilterTable], _ context: HostContext) -> String {
     let pods = context.cluster.network.podCIDR
     var lines: [String] = []

@@ -36,7 +36,7 @@ struct NetworkScript {
     if KubeRouter.runs(context) { filtering.append("router") }
     if SwitchFilter.applies(context) { filtering.append("order") }
     if PodTunnels.applies(context) { filtering.append("tunnels") }
-    // Tunnels and pods outlive this unit at a shutdown.
+    // `stop` keeps the rules during a shutdown, because tunnels and pods run longer than this unit.
     let exitAtShutdown: String =
       context.facts.systemdVersion < SystemdRelease.minimum
       ? "    case $(systemctl show -p Job shutdown.target) in Job=[1-9]*) exit 0 ;; esac\n"
@@ -77,7 +77,8 @@ struct NetworkScript {
       """
   }
 
-  /// Returns the cases for the timer, which also admits the new peers of a tunnel.
+  /// Returns the script's `mend` case, which the timer runs, and which also admits new tunnel
+  /// peers.
   private static func repairScript(_ context: HostContext) -> String {
     let repair: String = "  mend) \"$0\" check || exec \"$0\" start"
     // The peers of `vxlan` come from the list of nodes.
@@ -109,7 +110,7 @@ struct NetworkScript {
     if PodTunnels.applies(context) { filtering.append(PodTunnels.functions(context)) }
     if isOnly, context.needsNodeList { filtering.append(PortLimits.otherFamilyFunctions(context)) }
     if KubeRouter.runs(context) { filtering.append(KubeRouter.functions(beside: filters, context)) }
-    // Each family has a policy of its own.
+    // Each IP family has its own FORWARD policy, so its previous value is recorded separately.
     let record =
       isOnly || !context.cluster.network.isIPv6 ? "" : "was_dropped=$was_dropped-ipv6\n"
     return
@@ -135,7 +136,7 @@ struct NetworkScript {
     KubeProxy.runs(context) && !filters(context).isEmpty
   }
 
-  /// Runs the script once for each IP family, because the functions have the same names.
+  /// Returns a `case` that reruns the script for each IP family, whose functions share their names.
   private static func choice(_ functions: [String]) -> String {
     """
     case ${1-}-${2-} in
@@ -186,7 +187,8 @@ struct NetworkScript {
 
   private static func routes(_ context: HostContext, isOnly: Bool) -> String {
     let list = Layout.podRoutes
-    // The host's own subnet is on its bridge, and old kernels would replace that route.
+    // Skip the host's own subnet: it is routed to the bridge, and old kernels would replace that
+    // route.
     let own = "grep -v ' \(context.host.nodeIP)$'"
     // With two families, the list has the subnets of both.
     let ofFamily = "grep -\(context.cluster.network.isIPv6 ? "" : "v")F : \(list)"
@@ -256,7 +258,8 @@ struct NetworkScript {
         )
       )
     }
-    // With ports to open, the rules change in the first stage, long before a leaving member stops.
+    // A leaving member keeps its protection from pods. On a host with ports to open, the rules
+    // change in the first stage, long before that member stops.
     let runsEtcd =
       context.isEtcd
       || !context.portsToOpen.isEmpty && context.host.servedRoles(by: context.facts).contains(.etcd)

@@ -101,7 +101,8 @@ package enum PodRoutes: Component {
     return units + ["kubelet.service"]
   }
 
-  /// Returns the stage, because ports must be open before other hosts connect to them.
+  /// Returns the stage for the rules: the first one if ports must be open before other hosts
+  /// connect.
   ///
   /// Hosts that are not nodes must not be in the stage `workers`, which waits for nodes.
   private static func stage(_ context: HostContext) -> Stage {
@@ -114,7 +115,7 @@ package enum PodRoutes: Component {
     UnitFile(
       name: unit,
       description: "Routes and filter rules of the pod network",
-      // Docker sets a policy when it starts, and firewalld clears the tables.
+      // Docker sets the FORWARD policy when it starts, and firewalld flushes the tables.
       after: ["network-online.target", "docker.service"]
         + (context.facts.firewalld == nil ? [] : ["firewalld.service"]),
       before: guardedUnits(context),

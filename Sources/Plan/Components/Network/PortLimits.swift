@@ -6,9 +6,10 @@ import Values
 
 /// Limits the ports that Kubewright opens to their clients.
 ///
-/// At a port without authentication, our chain drops other sources on every host. At the others,
-/// the user's own rules decide. But firewalld opens ports for all, as it would have to reload for
-/// each new node; there, our chain drops other sources too. A packet must pass both.
+/// For a port without authentication, Kubewright's chain drops all other sources, on every host.
+/// For other ports, it leaves those sources to the user's own rules. The exception is firewalld,
+/// where ports are opened to all sources, to avoid a reload for each new node. There, Kubewright's
+/// chain drops the other sources, which works because a packet must pass both.
 enum PortLimits {
   /// Returns the rules that take the place of `rule`, for the one IP family of `context`.
   static func rules(for rule: FilterRule, _ context: HostContext) -> [FilterRule] {
@@ -30,13 +31,14 @@ enum PortLimits {
     case .cluster: return accepting([pods] + trusted) + [nodes] + others
     case .members where context.cluster.isEKS: return accepting(trusted) + [nodes] + others
     case .members:
-      // The kernel may take the ports of the host's own connections from the same range.
+      // Replies are not dropped, because the host's own connections may get ephemeral ports in this
+      // range.
       let replies = FilterRule(port: port, isReply: true, verdict: .leave)
       return accepting([pods] + trusted) + [nodes, replies, drop]
     case .clusterAlone: return accepting([pods] + trusted) + [nodes, drop]
     case .tunnelEnds:
-      // Users list sources to let them through a firewall to etcd; that must not open the tunnel
-      // port.
+      // On a host with a firewall, users set `trustedSources` to give access to etcd. That must not
+      // also open the tunnel port.
       return (context.facts.filtersInput ? [] : accepting(trusted)) + [nodes, drop]
     }
   }
@@ -100,7 +102,8 @@ extension ClusterSpec {
   /// Returns the ports that clients outside the cluster can no longer reach when `host` gets new
   /// rules.
   ///
-  /// `script` is its present network script. Metrics do not listen before they have their rules.
+  /// `script` is its current network script. Metrics ports are omitted, because they never listened
+  /// without their rules.
   package func newlyClosedPorts(of host: HostSpec, after script: String) -> [OpenPort] {
     openPorts(of: host).filter { port in
       closes(port) && port.clients != .clusterAlone
@@ -131,7 +134,8 @@ extension HostContext {
     serving.roles = host.servedRoles(by: facts)
     let all: [OpenPort] = cluster.openPorts(of: serving)
     let closed: [OpenPort] = all.filter(cluster.closes)
-    // A range of `clusterPorts` must not close the API.
+    // Ports that overlap a closed range get rules too, so that a `clusterPorts` range cannot block
+    // the API.
     let ports: [OpenPort] = all.filter { facts.filtersInput || closed.contains(where: $0.overlaps) }
     return ports + closingPorts.filter { !ports.contains($0) }
   }
@@ -145,20 +149,23 @@ extension HostContext {
 
   /// The address at which the services of this host serve their metrics.
   ///
-  /// It is never a wildcard, which also stands for an IP family that has no rules here.
+  /// It is never a wildcard address, which would also listen on an IP family that has no firewall
+  /// rules.
   var metricsAddress: IPAddress { cluster.showsMetrics ? host.nodeIP : IPAddress(raw: 0x7F00_0001) }
 
   /// Whether the network script reads the addresses of all nodes.
   ///
-  /// A host that has the list keeps it, because the script empties and removes only the chains that
-  /// it still names.
+  /// It stays true once a host has the list. A script without the chain of nodes would never flush
+  /// or remove that chain.
   var needsNodeList: Bool {
     facts.paths.contains(Layout.nodeList)
       || portsToOpen.contains { ![.anyone, .servers].contains(clients(of: $0)) }
   }
 
-  /// Kubewright knows neither the addresses of EKS's control plane nor the pod addresses of a pod
-  /// network that the user installs.
+  /// Returns the clients that may reach `port`.
+  ///
+  /// A cluster port is open to anyone if its clients' addresses are unknown: those of EKS's control
+  /// plane, or of the pods in a pod network that the user installs.
   fileprivate func clients(of port: OpenPort) -> OpenPort.Clients {
     port.clients == .cluster && (cluster.isEKS || cluster.network.cni == .none)
       ? .anyone : port.clients

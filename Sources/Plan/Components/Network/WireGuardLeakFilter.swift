@@ -5,8 +5,9 @@ import Values
 
 /// Keeps packets for pods from leaving a host outside WireGuard.
 ///
-/// flanneld replaces the tunnel and its route at each start. A fallback route and a filter each
-/// cover that gap, because firewalls flush rules, and network managers delete routes.
+/// flanneld recreates the tunnel and its route at each start, and packets could leave unencrypted
+/// in between. Both a fallback route and a filter prevent that, because either can be lost:
+/// firewalls flush rules, and network managers delete routes.
 enum WireGuardLeakFilter {
   static func applies(_ context: HostContext) -> Bool {
     context.cluster.network.cni == .flannel && context.cluster.network.flannelBackend == .wireguard
@@ -14,13 +15,15 @@ enum WireGuardLeakFilter {
 
   /// Returns the filter for one IP family.
   ///
-  /// Its hook sees the packets of pods and of the host, whatever other chains have accepted.
+  /// It is in mangle POSTROUTING, which sees the packets of pods and of the host, whatever other
+  /// chains have accepted.
   static func filters(_ context: HostContext) -> [FilterTable] {
     let network: NetworkSpec = context.cluster.network
     guard applies(context), context.isWorker, let parts = network.podNetwork else { return [] }
     let exits: [String] = ["lo", parts.bridge] + parts.interfaces
     var rules: [FilterRule] = exits.map { FilterRule(exit: $0, verdict: .leave) }
-    // A packet keeps the address of a service while kube-proxy has no rule for it.
+    // Service addresses are dropped too: they stay untranslated while kube-proxy has no rule for
+    // them.
     for target in [network.podCIDR, network.serviceCIDR] {
       rules.append(FilterRule(destination: target, verdict: .drop))
     }

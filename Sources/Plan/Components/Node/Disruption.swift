@@ -57,7 +57,7 @@ extension Change {
 }
 
 extension ContentChange {
-  /// Whether a field at the top of a YAML file loses the value that it had.
+  /// Whether an existing top-level field of a YAML file is changed or removed.
   fileprivate func changes(_ field: String) -> Bool {
     func value(in file: [UInt8]) -> String? {
       let start = Array("\(field): ".utf8)

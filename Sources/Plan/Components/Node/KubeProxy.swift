@@ -121,7 +121,8 @@ package enum KubeProxy: Component {
     let own = JSONValue.ordered(members + DualStack.fields(context))
     let whole = needs.reduce(own) { $0.merging($1) }
       .merging(UserSettings(context).patch(for: .kubeProxy))
-    // One spec covers all hosts, and some kernels panic when the conntrack table is resized.
+    // This overrides even the user's settings, which apply to all hosts: some kernels panic when
+    // the conntrack table is resized.
     return Conntrack.isLeftAlone(context)
       ? whole.merging(["conntrack": ["maxPerCore": 0, "min": 0]]) : whole
   }

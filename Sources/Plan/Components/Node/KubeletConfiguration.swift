@@ -15,15 +15,16 @@ enum KubeletConfiguration {
     Catalog.standard.has(field: field, of: .kubelet, at: minor)
   }
 
-  /// Starts a comment with a field that the kubelet gets from the runtime.
+  /// The prefix of a YAML comment that records a setting which the kubelet gets from the runtime.
   ///
-  /// `probe.sh` reads it too.
+  /// `probe.sh` reads such comments too.
   static let fromRuntime = "# from the runtime: "
 
-  /// Returns the file.
+  /// Returns the text of the configuration file.
   ///
-  /// It names the cgroup driver even if the kubelet rejects that field. So another driver still
-  /// drains the node and restarts the kubelet, and an adopted node keeps its driver.
+  /// If the kubelet rejects the field `cgroupDriver`, the driver is written as a comment. That way
+  /// a change of driver still drains the node and restarts the kubelet, and an adopted node keeps
+  /// its driver.
   static func text(_ context: HostContext) throws -> String {
     let comment = "\(fromRuntime)cgroupDriver: \(cgroupDriver(context))\n"
     return try document(context).yaml + (setsCgroupDriver(context) ? "" : comment)
@@ -105,7 +106,8 @@ enum KubeletConfiguration {
     _ node: EKSNode?
   ) -> [JSONValue.Entry] {
     let pods = node?.maxPods ?? min(110, context.cluster.network.podsPerNode)
-    // Pods of AWS's own nodes have no such limit, and no seccomp profile by default.
+    // EKS workers match AWS's own nodes, whose pods have no PID limit and no default seccomp
+    // profile.
     let processes: [JSONValue.Entry] = node == nil ? [("podPidsLimit", 4096)] : []
     let others: [JSONValue.Entry] = [
       ("eventRecordQPS", 50),
@@ -141,8 +143,8 @@ enum KubeletConfiguration {
 
   /// Lets pods terminate gracefully when the host shuts down, while the network still works.
   ///
-  /// With unattended-upgrades, logind allows no more than 30 s (kubernetes/kubernetes#102818). A
-  /// reload of a switch must not wait.
+  /// With unattended-upgrades, logind allows no more than 30 s (kubernetes/kubernetes#102818). It
+  /// is off by default on switches, whose reload must not be delayed.
   private static func shutdown(_ context: HostContext) -> [JSONValue.Entry] {
     let config = context.host.kubelet.config
     let periods = ShutdownPeriods(of: context.host.kubelet)

@@ -14,7 +14,7 @@ package import Values
 package enum LocalLoadBalancer: Component {
   package static let name = "haproxy"
 
-  /// Not the package's own unit, which something else on the host may use.
+  /// A separate unit, because something else on the host may use the package's `haproxy.service`.
   package static let unit = "kubewright-haproxy.service"
 
   /// Whether the host reaches the API through the local load balancer.
@@ -79,7 +79,9 @@ package enum LocalLoadBalancer: Component {
       .staged(.controlPlane)
   }
 
-  /// The load balancer has no certificate, but kubeconfigs point to it.
+  /// Returns the unit, so that a renewal can check that it exists.
+  ///
+  /// The load balancer has no certificate, but renewed kubeconfigs point to it.
   package static func renewable(_ context: HostContext) throws -> [StagedResource] {
     guard isNeeded(on: context.host, in: context.cluster) else { return [] }
     return [StagedResource(.controlPlane, .unit(Credentials().unit(unit)))]

@@ -52,7 +52,7 @@ package struct Rebuild: Sendable {
       """
   }
 
-  /// The store of a runtime that cannot tell the images of pods from others.
+  /// The image store of Docker or CRI-O, where the images of pods cannot be told from other images.
   package var sharedImageStore: String? {
     switch host.runtime.engine {
     case .containerd: nil
@@ -71,7 +71,8 @@ package struct Rebuild: Sendable {
       case .image: remains[resource.id] = nil
       case .unit(let unit) where units.contains(unit.name):
         remains[unit.id]?.attributes["active"] = "inactive"
-      // A plan does not compare the contents of these two kinds, so they may be damaged.
+      // Replaced binaries and unpacked archives are reinstalled: a plan does not compare their
+      // contents, so it would miss damage.
       case .binary: remains[resource.id]?.attributes["replaced"] = nil
       case .unpacked: remains[resource.id]?.attributes["value"] = "incomplete"
       default: continue
@@ -80,7 +81,8 @@ package struct Rebuild: Sendable {
     return remains
   }
 
-  /// Returns a change that is the same whether or not its service ran before.
+  /// Turns the start of a rebuilt service into a restart, so the plan is the same whether or not it
+  /// ran.
   package func marking(_ change: Change) -> Change {
     guard change.id.kind == Unit.kind, change.action == .start, units.contains(change.id.name)
     else { return change }
@@ -104,7 +106,8 @@ package struct Rebuild: Sendable {
         packageRepair, Shell.command(["stop_units"] + units),
       ] + footprints.indices.map { "footprint_\($0)" }
       + ["discard_kubelet \(Layout.kubelet)", "discard_leases", runtime, "resume_docker"]
-      // These units may belong to an earlier stage, so no later change is certain to start them.
+      // These units are restarted here, because their stage may be over, so that no later change
+      // would.
       + present([PodRoutes.unit]).map { "{ systemctl reload-or-restart \($0) || \(reload); }" }
       + balancer.map { "{ systemctl try-restart \($0) || warn 'cannot restart \($0)'; }" }
     let definitions: [String] = footprints.enumerated().map { index, footprint in

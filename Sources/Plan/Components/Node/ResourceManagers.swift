@@ -63,7 +63,8 @@ package struct ResourceManagers: Sendable, Equatable {
     let block: [Substring] =
       [first.dropFirst(field.count + 1)] + rest.dropFirst().prefix { $0.hasPrefix(" ") }
     let bare: [String] = block.map { String($0).filter { $0 != " " && $0 != "\"" } }
-    // The keys of a mapping have no order, but the items of a list belong together.
+    // Sort the lines of a mapping, whose order is irrelevant, but not those of a list, whose items
+    // may span several lines.
     let filled: [String] = bare.filter { !$0.isEmpty }
     return filled.first?.hasPrefix("-") == true ? filled : filled.sorted()
   }

@@ -24,7 +24,7 @@ package enum WorkerRBAC {
   package static func bindings(_ cluster: ClusterSpec, keeping: [String] = []) -> [ClusterObject] {
     let nodes: [String] = Set(cluster.hosts(with: .worker).map(\.name) + keeping).sorted()
     let subjects: [JSONValue] = nodes.map { RBACObject.subject("User", user(of: $0)) }
-    // The API server leaves out an empty list.
+    // An empty `subjects` list is omitted, to match the object that the API server returns.
     let members: [JSONValue.Entry] = nodes.isEmpty ? [] : [("subjects", .array(subjects))]
     func binding(_ service: String, to role: String) -> ClusterObject {
       let minor: Minor = cluster.kubernetes.version.minor
@@ -35,7 +35,7 @@ package enum WorkerRBAC {
         )
     }
     let used: [String] = [cluster.network.cni.rawValue, cluster.network.policy.rawValue]
-    // A kube-proxy that has left the spec runs until its replacement works.
+    // This binding always exists, because a disabled kube-proxy runs until its replacement works.
     return [binding(KubeProxy.name, to: "system:node-proxier")]
       + daemons.filter { used.contains($0) }.map { binding($0, to: "kubewright:\($0)") }
   }

@@ -38,8 +38,8 @@ package enum CRIO: Component {
     )
     return (directories + CRIOPackages.selinuxPolicy(context) + skopeo + delivered.archives)
       .staged(.prepare)
-      // CRI-O must not move to another minor before the kubelet does, even in an update started
-      // outside Kubewright.
+      // The repository changes only in the workers stage, so that not even a package update outside
+      // Kubewright moves CRI-O to another minor before the kubelet.
       + (repository + packages + CRIOFiles.absences + files + registries.resources
       + pins.map(Resource.file) + delivered.images + [service]).staged(.workers)
   }

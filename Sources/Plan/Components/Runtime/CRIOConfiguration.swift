@@ -124,7 +124,7 @@ struct CRIOConfiguration {
       .text(Layout.cniConfigurations),
       "Where the pod network is described."
     )
-    // Every version reads the older key, but versions with the newer one log a warning.
+    // Every version reads `plugin_dir`, but versions that have `plugin_dirs` log a warning for it.
     let directories: TOMLText.Value = .texts([Layout.cniPlugins])
     if !(try keys.setIfKnown("network.plugin_dirs", directories, "The CNI plugins.")) {
       try keys.set("network.plugin_dir", .text(Layout.cniPlugins), "The CNI plugins.")

@@ -62,9 +62,9 @@ package enum CRIOFiles {
       ] + registries(context) + unit(context) + (try runc(context))
   }
 
-  /// Chooses the runc of the project's packages for cgroup version 1, which crun has deprecated.
+  /// Returns the drop-in that selects the packaged runc on cgroup v1, for which crun is deprecated.
   ///
-  /// A node keeps its runtime, because another one would not know its containers.
+  /// An existing node keeps its OCI runtime, because another one would not know its containers.
   ///
   /// Source: cri-o/packaging templates/latest/cri-o/bundle/10-crio.conf; cri-o/cri-o#6581.
   private static func runc(_ context: HostContext) throws -> [Resource] {
@@ -80,7 +80,8 @@ package enum CRIOFiles {
     return [.file(File(path: Probe.crioRuntime, text: keys.text, reason: reason))]
   }
 
-  /// Returns the file that keeps a kubelet that needs space from deleting these images.
+  /// Returns the drop-in that pins these images, so that the kubelet's garbage collection keeps
+  /// them.
   static func pins(_ images: [Resource], at minor: Minor) throws -> [File] {
     var names: [String] = []
     for case .image(let image) in images { names += [image.reference] + image.aliases }
@@ -94,11 +95,12 @@ package enum CRIOFiles {
     ]
   }
 
-  /// Older releases have the list in crio.conf.
+  /// Returns the file with the search registries; none for older releases, which list them in
+  /// crio.conf.
   private static func registries(_ context: HostContext) -> [Resource] {
     let registries = context.imageRegistries
     guard Catalog.standard.has(.crioSearchRegistries, at: context.crioMinor) else { return [] }
-    // The last file wins, and the project's packages have a crio.conf there.
+    // The last drop-in wins, so `zz-` sorts this one after the crio.conf from CRI-O's packages.
     let path =
       Catalog.standard.has(.crioRegistriesDropIns, at: context.crioMinor)
       ? "/etc/containers/registries.conf.d/zz-kubewright.conf" : "/etc/containers/registries.conf"
@@ -120,7 +122,7 @@ package enum CRIOFiles {
     ]
   }
 
-  /// Only a CRI-O that was not installed from packages may have no suitable unit.
+  /// Returns a unit file if the host provides CRI-O itself; packages come with their own unit.
   private static func unit(_ context: HostContext) -> [Resource] {
     guard context.crio.source == .host else { return [] }
     let unit = UnitFile(

@@ -27,7 +27,7 @@ struct CRIOHandlers {
     } else {
       try keys.set("runtime.runtime", .text(usualPath("runc")), "Runs pods that are trusted.")
     }
-    // In 1.12 and 1.13, both the annotation and runtimeClassName select this handler.
+    // In 1.12 and 1.13, both the annotation and runtimeClassName select the handler `untrusted`.
     if Catalog.standard.has(.crioTrustedSandbox, at: minor) {
       try keys.set(
         "runtime.default_workload_trust",
@@ -44,7 +44,7 @@ struct CRIOHandlers {
 
   // MARK: The default runtime
 
-  /// Packages of CRI-O minors with drop-ins configure their own default runtime, which is kept.
+  /// Sets the default runtime, unless a packaged CRI-O has drop-ins and so configures its own.
   private func usualRuntime(_ keys: inout CRIOKeys) throws {
     let isHosts = context.crio.source == .host
     if Catalog.standard.has(.crioDropIns, at: minor), !isHosts { return }
@@ -132,7 +132,7 @@ struct CRIOHandlers {
     return "/usr/libexec/crio/conmon"
   }
 
-  /// Creates namespaces before a virtual machine starts, which needs its network.
+  /// Makes CRI-O create a pod's namespaces, because Kata needs the network before its VM starts.
   ///
   /// From 1.21 on, CRI-O always does so.
   private func namespaces(_ keys: inout CRIOKeys) throws {

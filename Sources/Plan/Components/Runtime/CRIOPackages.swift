@@ -30,11 +30,12 @@ package enum CRIOPackages {
     }
   }
 
-  /// Returns when CRI-O gets another minor: with the kubelet, after the pods have left the node.
+  /// Returns the rule that upgrades CRI-O's minor together with the kubelet, after the node is
+  /// drained.
   ///
-  /// A CRI-O of another minor ends all containers when it starts. Before 1.25, it also deletes
-  /// their images, which some hosts cannot get again. A repository whose URL does not depend on the
-  /// minor may not have the right one.
+  /// A CRI-O of another minor stops all containers when it starts. There is no such upgrade before
+  /// 1.25, when CRI-O also deletes the images, which some hosts cannot get again. Nor is there one
+  /// if the repository's URL does not depend on the minor, because it may lack the right one.
   ///
   /// Source: cri-o server/server.go, wipeIfAppropriate.
   private static func upgrade(_ context: HostContext) -> PackageUpgrade? {
@@ -78,7 +79,7 @@ package enum CRIOPackages {
     return manager
   }
 
-  /// Returns the package with SELinux's policy for containers, on which CRI-O's own does not depend.
+  /// Returns the package with SELinux's container policy, which CRI-O's package does not pull in.
   ///
   /// Source: README.md and cri-o.spec of cri-o/packaging.
   static func selinuxPolicy(_ context: HostContext) -> [Resource] {

@@ -51,12 +51,15 @@ package enum Containerd: Component {
       ] + delivered.first).staged(.workers)
   }
 
-  /// Returns the limit of open files, which containers inherit from containerd.
+  /// Returns the drop-in that sets the limit of open files, which containers inherit from
+  /// containerd.
   ///
-  /// The units of containerd 2 leave it at 1024, and an update of the package may bring one at any
-  /// time. The value is the hard limit of AWS's nodes, and what `infinity` means on Debian 12.
+  /// The unit of containerd 2 leaves the limit at 1024, and a package update may install that unit
+  /// at any time. The value is the hard limit of AWS's nodes, and what `infinity` means on Debian
+  /// 12.
   private static func openFiles(_ context: HostContext) -> Resource {
-    // Drop-ins with later names win. EKS workers keep the file that they have.
+    // The prefix `00-` lets other drop-ins override this one. EKS workers keep their existing file
+    // name.
     let (name, mode): (String, FileMode) =
       context.eks == nil ? ("00-kubewright-files", 0o600) : ("81-kubewright-eks", 0o644)
     return .file(
@@ -112,7 +115,7 @@ package enum Containerd: Component {
   /// It also stays beside the project's containerd, because running pods need its shim and runc.
   /// - Throws: `Failure` (`preflight`) if there is neither containerd nor a package manager.
   private static func package(_ context: HostContext) throws -> [Resource] {
-    // A damaged containerd reports no version.
+    // The manifest is checked too, because a damaged containerd reports no version.
     let isInstalled: Bool = context.installed.contains(ResourceID(kind: Package.kind, name: name))
     if UpstreamContainerd.isUsed(on: context.host), context.facts.containerdVersion == nil,
       !isInstalled
@@ -160,9 +163,10 @@ package enum Containerd: Component {
     ]
   }
 
-  /// Returns the lines for the host's own directories, which have its images and running containers.
+  /// Returns the `root` and `state` settings if the host's containerd uses non-default directories.
   ///
-  /// The next probe finds them in our file, so they stay.
+  /// They hold its images and running containers. The next probe reads the settings from
+  /// Kubewright's file, so later runs keep them.
   private static func directorySettings(_ facts: HostFacts) -> String {
     [("root", "/var/lib/containerd"), ("state", "/run/containerd")].map { key, usual in
       guard let directory = facts.setup?.containerdFolders[key], directory != usual else {
@@ -213,7 +217,7 @@ package enum Containerd: Component {
   /// installs.
   private static func configuration(_ context: HostContext) -> String {
     let pause = context.pauseImage
-    // On a switch, no pod may outlast routing when memory runs out.
+    // On a switch, the OOM killer must choose pods before EOS's routing agents.
     let restricted = !context.facts.mayLowerOOMScore || context.isEOS
     let systemd = CgroupDriver(context.facts) == .systemd
     return """

@@ -39,10 +39,10 @@ enum ContainerdHandlers {
     return lines.joined(separator: "\n") + "\n"
   }
 
-  /// Returns `io.containerd.NAME.VERSION` for a shim in PATH, and the path of any other.
+  /// Returns the `runtime_type`: `io.containerd.NAME.VERSION` for a shim in PATH, or else its path.
   ///
-  /// containerd up to 1.6.20, which Debian 12 has, and 1.7.0 ignore `runtime_path`. Later ones use
-  /// it also for pods that started under another type.
+  /// `runtime_path` alone is not enough: containerd up to 1.6.20, which Debian 12 has, and 1.7.0
+  /// ignore it. Later releases use it even for pods that started with another `runtime_type`.
   ///
   /// Source: containerd container.go of these releases; runtime/v2/README.md.
   private static func shimType(_ binary: HandlerBinary, _ context: HostContext) -> String {
@@ -54,7 +54,9 @@ enum ContainerdHandlers {
     return "io.containerd.\(shim.name).\(shim.version)"
   }
 
-  /// runc's shim starts OCI runtimes, and each handler has options of its own.
+  /// Returns the options with which runc's shim starts the handler's OCI runtime.
+  ///
+  /// Handlers share no options, so each repeats the cgroup driver.
   private static func runcOptions(_ binary: HandlerBinary, _ facts: HostFacts) -> [String] {
     ["BinaryName = \(binary.path.jsonQuoted)"]
       + (CgroupDriver(facts) == .systemd ? ["SystemdCgroup = true"] : [])

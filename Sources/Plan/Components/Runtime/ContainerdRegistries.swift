@@ -14,10 +14,11 @@ enum ContainerdRegistries {
       + context.cluster.registries.filter(hasHosts).map { .file(hosts(of: $0, context)) }
   }
 
-  /// Returns the table of config.toml that names the directory; empty if the directory is not needed.
+  /// Returns the table of config.toml that sets `config_path`; empty if it is not needed.
   ///
-  /// One directory only: with several, the transfer service of 2.1 to 2.3 finds none of them.
-  /// AWS's own nodes always name it, and some DaemonSets write their mirrors there.
+  /// It names one directory only: with several, the transfer service of containerd 2.1 to 2.3 finds
+  /// none of them. EKS workers always get it, as AWS's own nodes do, because some DaemonSets write
+  /// their mirrors there.
   static func table(_ context: HostContext) -> String {
     let isUsed = context.cluster.registries.contains { $0.caFile != nil || hasHosts($0) }
     let settings = context.host.runtime.containerd.settings

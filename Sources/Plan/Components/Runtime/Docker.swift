@@ -122,8 +122,8 @@ package enum Docker: Component {
       text: JSONValue.ordered(fixed + reloaded(context.cluster)).json,
       reason: "Gives Docker and the kubelet the same cgroup driver, and limits the size of logs."
     )
-    // Without live-restore, a restart of Docker stops all containers, and so does an update of its
-    // package. Changes of this setting or of registries need no restart.
+    // Only the fixed settings need a restart; Docker reloads live-restore and the registries.
+    // Without live-restore, a restart or a package update of Docker stops all containers.
     file.readAtStart = Array(JSONValue.ordered(fixed).json.utf8)
     return file
   }

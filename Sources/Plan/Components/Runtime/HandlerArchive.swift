@@ -18,7 +18,7 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
   /// Returns the archives that the handlers of a host need.
   ///
   /// Without `facts`, the kernel is unknown. The result then has `legacyKata` only if the spec
-  /// names its release, so that other bundles do not grow.
+  /// names its release, to keep it out of artifact bundles that do not need it.
   package static func all(on host: HostSpec, in cluster: ClusterSpec, facts: HostFacts?) -> [Self] {
     guard host.roles.contains(.worker) else { return [] }
     var used = host.runtime.handlers.compactMap { Self($0, on: host, in: cluster, facts: facts) }
@@ -64,7 +64,10 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
   /// The path of its shim on hosts.
   var shim: String { "\(layout.directory)/\(layout.binaries[0])" }
 
-  /// The first binary is the shim; the configuration files of Kata expect its directory.
+  /// Where the archive is unpacked, its top directory, and its binaries, of which the first is the
+  /// shim.
+  ///
+  /// Kata's configuration files expect it in /opt/kata.
   private var layout: (directory: String, top: String, binaries: [String]) {
     switch self {
     case .kata: ("/opt/kata", "opt/kata", ["runtime-rs/bin/containerd-shim-kata-v2"])
@@ -73,7 +76,8 @@ package enum HandlerArchive: String, Sendable, CaseIterable {
     }
   }
 
-  /// The archive stays there, so that `up` can repair the directory.
+  /// The directory in which hosts keep the archives, so that `up` can unpack them again for a
+  /// repair.
   private static let store = "/var/lib/kubewright/archives"
 
   /// Returns the archive, its directory, and the dependencies of its binaries.

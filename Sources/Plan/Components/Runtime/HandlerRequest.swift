@@ -12,8 +12,8 @@ package struct HandlerRequest: Sendable, Equatable {
 
   /// Selects a handler.
   ///
-  /// Without a RuntimeClass, only an annotation selects the handler. It works for the name
-  /// `untrusted`, which the rules of the spec require then.
+  /// Without a RuntimeClass, only an annotation can select a handler, and only one named
+  /// `untrusted`. Spec validation requires that name on such clusters.
   package init(
     for handler: HandlerSpec,
     on host: HostSpec,

@@ -36,9 +36,11 @@ package enum Handlers: Component {
       .staged(.workers)
   }
 
-  /// Systems without a package manager, such as Flatcar, come with zstd and tar.
+  /// Returns the packages that unpack the archives.
   ///
-  /// dpkg itself needs tar, but minimal installations of RHEL and its relatives lack it.
+  /// Systems without a package manager, such as Flatcar, come with zstd and tar. Hosts with apt
+  /// always have tar, because dpkg needs it, but minimal installations of RHEL and its relatives do
+  /// not.
   private static func unpackers(of archives: [HandlerArchive], _ context: HostContext) -> [Resource]
   {
     guard !archives.isEmpty, let manager = context.packageManager else { return [] }

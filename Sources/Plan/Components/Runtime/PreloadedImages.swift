@@ -111,7 +111,10 @@ struct PreloadedImages: Component {
 }
 
 extension HostContext {
-  /// Amazon Linux has no package of skopeo, which CRI-O needs for archives.
+  /// Whether the host loads this image archive.
+  ///
+  /// Built-in archives are skipped for CRI-O on Amazon Linux, which has no skopeo package to load
+  /// them.
   fileprivate func loads(_ archive: String) -> Bool {
     guard let file = binaries[archive] else { return false }
     return !(file.isBuiltIn && host.runtime.engine == .crio && facts.osID == "amzn")

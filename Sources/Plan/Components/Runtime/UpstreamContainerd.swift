@@ -11,7 +11,7 @@ package import Spec
 package enum UpstreamContainerd {
   package static let binaries = ["containerd", "containerd-shim-runc-v2", "runc", "ctr"]
 
-  /// SELinux lets systemd start binaries in directories with the name `bin`.
+  /// The binaries' directory, which is named `bin` so that SELinux lets systemd start them.
   static let directory = "/usr/local/kubewright/bin"
 
   package static let daemon = ResourceID(kind: Binary.kind, name: "\(directory)/containerd")

@@ -13,9 +13,9 @@ enum AppArmor: Component {
 
   /// Lets the processes of a container send signals to each other.
   ///
-  /// With Ubuntu 26.04's setting, the kernel labels processes of probes, hooks and `kubectl exec`
-  /// `PROFILE//&unconfined`, which the rules of containerd and CRI-O do not match. The host's files
-  /// decide and not the present value, which the first run changes.
+  /// Ubuntu 26.04 enables this sysctl. The kernel then labels the processes of probes, hooks and
+  /// `kubectl exec` `PROFILE//&unconfined`, which the rules of containerd and CRI-O do not match.
+  /// The check reads the host's sysctl files, because the first run changes the live value.
   ///
   /// Source: Linux, security/apparmor/domain.c; containerd issue 12886; cri-o issue 10036.
   private static func signals(_ context: HostContext) -> [Resource] {

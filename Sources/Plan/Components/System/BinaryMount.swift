@@ -12,7 +12,10 @@ enum BinaryMount {
   private static let directory = Probe.mountedBinaries
   private static let unit = "usr-local.mount"
 
-  /// Before systemd 257, systemd-sysext hides what is mounted below /usr, so it comes first.
+  /// Returns the directory and its mount unit.
+  ///
+  /// The unit starts after systemd-sysext, which before systemd 257 hides earlier mounts below
+  /// /usr.
   static func resources(_ context: HostContext) -> [Resource] {
     let reason = "/usr is read-only here, and programs need a place that updates leave alone."
     guard context.facts.mountsBinaries else { return [] }

@@ -8,7 +8,8 @@ import Values
 
 /// The certificates and keys of the Kubernetes components, with kubeadm's file names.
 ///
-/// Each host has only those that its roles need, and never the key of a CA.
+/// Each host has only those that its roles need. They never include the key of a CA, which
+/// `RequestSigning` installs separately if the spec asks for it.
 enum CertificateFiles {
   static func directories(_ context: HostContext) -> [Resource] {
     var directories: [Resource] = [

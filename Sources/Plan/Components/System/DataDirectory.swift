@@ -23,7 +23,7 @@ struct DataDirectory: Sendable {
     all.append(Self(path: images(of: host, facts: facts), unit: host.runtime.engine.unit))
     all.append(Self(path: Layout.kubelet, unit: "kubelet.service"))
     if cluster.addons.storage == .localPath {
-      // The kubelet would create an empty directory for each volume.
+      // Without this disk, the kubelet would create an empty directory for each volume.
       all.append(Self(path: DataDisks.localVolumes, unit: "kubelet.service"))
     }
     return all

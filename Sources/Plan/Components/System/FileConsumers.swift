@@ -2,7 +2,7 @@
 
 package import Resources
 
-/// Finds the services that read a file which their components do not know.
+/// Finds the services that read a file, even if their component declares no dependency on it.
 ///
 /// A service reads the drop-ins of its unit, and the files that its flags and fields name.
 package struct FileConsumers {
@@ -36,7 +36,7 @@ package struct FileConsumers {
   private static func has(_ paths: Set<String>, _ file: ResourceID) -> Bool {
     let path = usualPath(of: file)
     let directory = directory(of: path)
-    // Runtimes watch this directory.
+    // Runtimes watch the CNI configuration directory, so its files need no restart.
     guard directory != Layout.cniConfigurations else { return false }
     return paths.contains(path) || directory.hasSuffix(".d") && paths.contains(directory)
       || paths.contains { $0.hasPrefix(directory + "/*") }
@@ -52,7 +52,7 @@ package struct FileConsumers {
 
   /// Returns the absolute paths outside of comments.
   ///
-  /// Scripts name many paths that they do not read.
+  /// Scripts are skipped, because they name many paths that they do not read.
   private static func paths(in text: [UInt8]) -> Set<String> {
     guard !text.starts(with: "#!".utf8) else { return [] }
     let separators = Set(" \t\r=,\"'[]{}".utf8)

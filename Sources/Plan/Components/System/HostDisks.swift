@@ -26,7 +26,8 @@ package struct HostDisks {
   package var lateMount: Failure? {
     var points: [String] = []
     var units: [String] = []
-    // The kubelet keeps no files among the local volumes.
+    // A late mount of the local volumes is ignored, because the kubelet has no files of its own
+    // there.
     for directory in directories where directory.path != DataDisks.localVolumes {
       guard let unit = directory.unit else { continue }
       let late: [String] = (now.lateMounts[unit] ?? []).filter {
@@ -50,7 +51,7 @@ package struct HostDisks {
   }
 
   private var lostMounts: Failure? {
-    // The user has accepted a mount that was missing at the last run.
+    // A mount that was already missing at the last run is not reported: the user has accepted that.
     let accepted: [String] = before.expected.filter { !before.isMounted($0) }
     let wanted: [String] =
       before.mounts.map(\.point) + now.expected.filter { !accepted.contains($0) }
@@ -87,7 +88,8 @@ package struct HostDisks {
 
   private func mounting(_ points: [String], for affected: [DataDirectory]) -> String {
     let listed: [String] = points.filter { now.listed.contains($0) }
-    // systemd also starts what a mount needs, such as an encrypted device.
+    // `systemctl start` is preferred to `mount`, because it also starts what the mount needs, such
+    // as an encrypted device.
     var commands: [String] =
       listed.isEmpty ? [] : ["systemctl daemon-reload", "systemctl start \(Shell.command(listed))"]
     for point in points where !listed.contains(point) {

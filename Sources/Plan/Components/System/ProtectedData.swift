@@ -5,7 +5,8 @@ import Values
 
 /// A directory whose contents no run can recreate, so removing it loses data.
 ///
-/// Its path identifies it, because that is all that the manifests of every version have.
+/// It is recognized by its path, the only detail that host manifests of all Kubewright versions
+/// have.
 package enum ProtectedData: Sendable, CaseIterable {
   case etcd
   case snapshots

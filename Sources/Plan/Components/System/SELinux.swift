@@ -35,11 +35,12 @@ enum SELinux {
     return changed == text ? nil : .open(Array(changed.utf8))
   }
 
-  /// Returns a drop-in that labels the project's containerd as a runtime, if it confines pods.
+  /// Returns a drop-in that labels upstream containerd as a container runtime, if `enable_selinux`
+  /// is set.
   ///
-  /// With the label of its directory, it could not start pods of the type spc_t. A label at each start
-  /// outlasts updates and relabeling, and needs no semanage, which minimal systems lack. The drop-in
-  /// alone restarts nothing.
+  /// With the label inherited from its directory, it could not start pods of the type spc_t.
+  /// Running `chcon` at each start survives updates and relabeling, and needs no semanage, which
+  /// minimal systems lack. Adding the drop-in does not restart containerd.
   ///
   /// Source: containers/container-selinux, container.te and container.fc.
   static func containerdLabel(_ context: HostContext) -> [Resource] {

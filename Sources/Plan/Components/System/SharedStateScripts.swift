@@ -18,7 +18,8 @@ package enum SharedStateScripts {
 
   private static let directory = "/var/lib/kubewright/shared"
 
-  /// Ends the sharing with a version that has no file, so that all previous directories are outdated.
+  /// Ends the sharing by storing a version without a file, which makes all earlier state
+  /// directories outdated.
   package static func abandon(as version: Int) -> String { library + "abandon_shared \(version)\n" }
 
   /// Where a file is uploaded to; operators who store a version at the same time use different files.
@@ -29,7 +30,8 @@ package enum SharedStateScripts {
     library + "print_shared \(version)\n"
   }
 
-  /// Makes an uploaded file the present `version`, if the host has none after `previous`.
+  /// Makes an uploaded file the current `version`, unless the host has a newer version than
+  /// `previous`.
   package static func commit(_ upload: String, as version: Int, after previous: Int) -> String {
     library + "commit_shared \(previous) \(version) \(Shell.quote(upload))\n"
   }

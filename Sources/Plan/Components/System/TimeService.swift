@@ -29,7 +29,7 @@ package enum TimeService: Component {
   private static func unit(_ context: HostContext) -> String? {
     let facts = context.facts
     if let found = facts.timeService ?? facts.idleTimeService {
-      // On Debian, both names belong to the same unit.
+      // On Debian, chrony.service and chronyd.service are the same unit, so always use one name.
       guard isChrony(found), let manager = context.packageManager else {
         return found.hasSuffix(".service") ? found : nil
       }

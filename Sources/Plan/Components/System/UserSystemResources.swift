@@ -12,7 +12,9 @@ struct UserSystemResources {
   private let context: HostContext
   private var wanted: [StagedResource]
 
-  /// Drop-ins have this text, so it must not depend on a value's position in the spec.
+  /// The reason for all resources from `system`.
+  ///
+  /// It is written into drop-ins, so it must not change when a value moves within the spec.
   private static let reason = "The spec asks for it."
 
   /// - Throws: `Failure` (`invalidInput`) if the spec conflicts with a component.
@@ -21,7 +23,8 @@ struct UserSystemResources {
     let system = context.host.system
     guard system != SystemSpec() else { return wanted }
     var preparation = Self(context: context, wanted: wanted)
-    // `File` places a certificate together with its key, which must come later.
+    // Keys come last: `File` installs a certificate together with its key, and needs them in that
+    // order.
     let keys = system.files.filter { $0.path.hasSuffix(".key") }
     let files = system.files.filter { !$0.path.hasSuffix(".key") } + keys
     for file in files.reversed() { try preparation.add(file) }
@@ -32,7 +35,8 @@ struct UserSystemResources {
     return preparation.wanted
   }
 
-  /// Returns the keys within a host that ask for a resource; nil if the user did not.
+  /// Returns the key path in the host's spec that requests a resource; nil if the user did not
+  /// request it.
   static func keys(of resource: Resource, on host: HostSpec) -> [String]? {
     switch resource {
     case .file(let file)
@@ -51,7 +55,8 @@ struct UserSystemResources {
 
   // MARK: Files
 
-  /// Puts a file before all packages and modules, which may read it: a repository, or options.
+  /// Adds a file before all packages and modules, because it may define a repository or module
+  /// options.
   ///
   /// If a service of the host reads it, the planner moves it to that service's stage.
   private mutating func add(_ spec: HostFileSpec) throws {
@@ -60,7 +65,8 @@ struct UserSystemResources {
     let cluster: ClusterSpec = context.cluster
     let logins = cluster.registries.map(\.login) + [cluster.network.httpProxy?.login]
     let passwords: [String] = (logins.compactMap(\.self) + cluster.chartLogins).map(\.passwordFile)
-    // A file that stays encrypted shows no password.
+    // A SOPS file that stays encrypted on the host reveals no password, so it is not treated as a
+    // secret.
     let looksSecret: Bool =
       !isSecret && SOPSFormat(of: String(decoding: bytes, as: UTF8.self)) == nil
       && (spec.from.map(passwords.contains) == true || Redactor.findsCredential(in: bytes))
@@ -104,7 +110,8 @@ struct UserSystemResources {
   /// Whether the configuration hash covers a file: a drop-in of the unit, or the value of one of
   /// its flags.
   ///
-  /// Hosts store these hashes, so another rule would restart their services.
+  /// Changing this rule would invalidate the hashes that hosts have stored, and restart their
+  /// services.
   private func isInConfigHash(_ unit: Unit, _ path: String) -> Bool {
     let unitFile = "\(UnitFile.directory)/\(unit.name)"
     if path.hasPrefix(unitFile + ".d/") { return true }
@@ -166,7 +173,9 @@ struct UserSystemResources {
     append(.kernelModule(KernelModule(name: name, reason: Self.reason)))
   }
 
-  /// The user's value replaces that of a component; the spec's rules protect those that nodes need.
+  /// Adds a sysctl; the user's value replaces that of a component.
+  ///
+  /// Spec validation rejects changes to the sysctls that nodes require.
   private mutating func add(sysctl key: String, _ value: String) {
     let setting = Resource.sysctl(Sysctl(key: key, value: value, reason: Self.reason))
     guard let index = wanted.firstIndex(where: { $0.resource.id == setting.id }) else {

@@ -16,7 +16,7 @@ package struct APIEvidence: Sendable {
   package var expiries: [Expiry] = []
   /// The error of the API server at the dry run of a new pod.
   package var podError: String?
-  /// The names of the NetworkPolicy objects that close kube-system.
+  /// The names of the NetworkPolicy objects that block traffic in kube-system.
   package var closingPolicies: [String] = []
 
   /// The permissions that the cluster's own components lack.

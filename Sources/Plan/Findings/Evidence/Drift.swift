@@ -2,7 +2,7 @@
 
 import Values
 
-/// The changes that the first script detects on a host without reading file contents.
+/// The changes that sample.sh detects on a host without reading file contents.
 struct Drift: Sendable {
   /// The installed files that no longer exist.
   private(set) var goneFiles: [String] = []

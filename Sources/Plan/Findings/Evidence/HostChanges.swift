@@ -3,7 +3,7 @@
 import Facts
 import Values
 
-/// The results of the second script, which runs on hosts where something is broken.
+/// The results of changes.sh, which runs only on hosts where something is broken.
 package struct HostChanges: Sendable {
   private var edited: [String] = []
   private var dropIns: [String] = []

@@ -14,7 +14,7 @@ package struct HostEvidence: Sendable {
   package var node: NodeEvidence?
   /// Whether its kube-proxy has written no rules since it started.
   package var lacksServiceRules = false
-  /// Whether its kubelet has renewed its lease since the login failed.
+  /// Whether its kubelet has renewed its lease since the SSH login failed.
   package var renewsLease: Bool = false
   /// Describes the other etcd cluster that the host's data belongs to.
   package var strayData: String?
@@ -80,7 +80,7 @@ package struct MemberEvidence: Sendable {
   var quota: Int
   /// The peer URLs of all members.
   package var peers: [String] = []
-  /// How often the member has synced its log.
+  /// How many times the member has called fsync on its write-ahead log.
   var syncs = 0
   var slowSyncs = 0
 

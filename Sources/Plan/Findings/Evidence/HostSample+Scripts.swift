@@ -45,7 +45,8 @@ extension HostSample {
       units.map { Shell.command(["service", $0]) } + others + [
         Shell.command(["disks"] + directories + ["/var/log", "/run"])
       ]
-    // Each job writes short, whole lines, so that they do not mix.
+    // The jobs run in parallel. Each writes short, whole lines, so that their output does not
+    // interleave.
     return """
       \(functions)
       limit=\(limit.components.seconds)

@@ -45,7 +45,8 @@ package struct HostSample: Sendable {
   }
 
   package private(set) var sandboxes: [Sandbox] = []
-  /// The addresses of pods for which the kernel chooses no route of the main table, with its answer.
+  /// The pod addresses that are not routed by the main table, each with the output of
+  /// `ip route get`.
   private(set) var divertedRoutes: [(address: IPAddress, answer: String)] = []
   package private(set) var units: [String: Unit] = [:]
   /// When the newest snapshot of etcd was made; 0 without one, and nil if the host keeps none.
@@ -56,7 +57,8 @@ package struct HostSample: Sendable {
   /// How many seconds the host's clock is ahead at least.
   private(set) var clockSkew = 0
   private(set) var snapshot: HostSnapshot?
-  /// When a snapshot last left the host (0: never), and whether the encrypted keys left with it.
+  /// When a snapshot was last copied off the host (0: never), and whether the encrypted keys were
+  /// too.
   private(set) var lastCopy: (time: Int, hasKeys: Bool)?
   /// One for each file system.
   private(set) var disks: [Disk] = []
@@ -78,7 +80,10 @@ package struct HostSample: Sendable {
   private var etcdFiles: Set<String> = []
 
   var hasEtcdData: Bool { etcdFiles.contains("data") }
-  /// Only initial members have a marker file, but any member with a snapshot had data once.
+  /// Whether the member once had data that is now gone.
+  ///
+  /// Only initial members have the marker file, so a snapshot also counts as evidence of earlier
+  /// data.
   var hasLostEtcdData: Bool { !hasEtcdData && (etcdFiles.contains("founded") || snapshot != nil) }
 
   /// Reads the untrusted output of the script, which ran within this time by this machine's clock.

@@ -44,7 +44,9 @@ package struct StuckPod: Sendable {
       && (spec?["containers"]?.array ?? []).allSatisfy(Self.isPlain)
   }
 
-  /// A runtime needs some MiB inside the pod's limit, and `100m` is a common typo for `100Mi`.
+  /// Whether the container has no hostPort, and a memory limit that leaves room for the runtime.
+  ///
+  /// The runtime needs some MiB within the pod's limit, and `100m` is a common typo for `100Mi`.
   private static func isPlain(_ container: JSONValue) -> Bool {
     let limit: String = container["resources"]?["limits"]?["memory"]?.string ?? "1G"
     let digits: Substring = limit.prefix(while: \.isNumber)

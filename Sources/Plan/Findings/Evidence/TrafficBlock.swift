@@ -14,7 +14,8 @@ struct TrafficBlock: Sendable, Equatable {
 
   /// Reads the untrusted lines of the script `network_state`, split into words.
   static func all(in lines: [[String]], of cluster: ClusterSpec, subnets: [CIDR]) -> [Self] {
-    // A command that root will run must contain only these characters.
+    // These words end up in a suggested root command, so lines with any other character are
+    // dropped.
     let plain: [[String]] = lines.filter { words in
       words.allSatisfy {
         $0.allSatisfy { $0.isASCII && ($0.isLetter || $0.isNumber) || "./:,!_-".contains($0) }
@@ -43,7 +44,10 @@ struct TrafficBlock: Sendable, Equatable {
     CIDR(word) ?? IPAddress(word).map { CIDR(only: $0) }
   }
 
-  /// Reads `BINARY TABLE CHAIN MATCH...`; a rule for all traffic is a firewall's last rule.
+  /// Reads an iptables rule: `BINARY TABLE CHAIN MATCH...`.
+  ///
+  /// A rule that names no network and no port is ignored, because it is a firewall's final
+  /// catch-all.
   private static func filter(_ words: [String], _ used: [CIDR], _ ports: [Int]) -> Self? {
     guard words.count > 3, ["iptables", "ip6tables"].contains(words[0]) else { return nil }
     func values(_ options: [String]) -> [String] {
@@ -54,7 +58,7 @@ struct TrafficBlock: Sendable, Equatable {
     let networks: [CIDR] = values(["-s", "-d"]).compactMap(network)
     let named: [Int] = values(["--dport", "--dports", "--ports"])
       .flatMap { $0.split(separator: ",") }.compactMap { Int($0) }
-    // These rules keep outsiders away.
+    // Rules that match an incoming interface or a negated source are meant for outside traffic.
     let isBorder: Bool =
       words.contains("-i") || zip(words, words.dropFirst()).contains { $0 == "!" && $1 == "-s" }
     guard !isBorder, !networks.isEmpty || !named.isEmpty,
@@ -73,7 +77,8 @@ struct TrafficBlock: Sendable, Equatable {
     guard words.count > 2, ["-4", "-6"].contains(words[0]), let priority = Int(words[1].dropLast()),
       !words.contains("main"), !words.contains("local"), priority < 32766,
       !words.contains("fwmark") || words.contains("not"),
-      // The kernel was asked about packets without a source or an interface.
+      // The route lookups named no source or interface, so rules that match on those cannot explain
+      // them.
       words.drop(while: { $0 != "from" }).dropFirst().first == "all", !words.contains("iif"),
       !words.contains("oif")
     else { return nil }
@@ -101,7 +106,8 @@ struct TrafficBlock: Sendable, Equatable {
     let head: [String] = Array(words.prefix(discards ? 2 : 1))
     guard let target = head.last.flatMap(network) else { return nil }
     let gateway: String? = words.drop { $0 != "via" }.dropFirst().first
-    // The cluster's own routes lead to whole subnets, through nodes that may be down.
+    // The cluster's own routes cover whole pod subnets, and their gateways are nodes, which may be
+    // down. So suspect only narrower routes, and unresponsive gateways that are not nodes.
     let splitsSubnet: Bool = subnets.contains {
       $0.contains(target.base) && $0.prefix < target.prefix
     }

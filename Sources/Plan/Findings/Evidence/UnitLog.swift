@@ -4,14 +4,17 @@ import Values
 
 /// Picks the lines that matter from the errors of a unit.
 enum UnitLog {
-  /// Returns the errors of the last four runs.
+  /// Returns the errors from the last four starts of the service.
   ///
   /// A multithreaded service may exit with a different error each time.
   static func recentErrors(in lines: [String]) -> [String] {
     lines.split { $0.hasPrefix("(exit)") }.suffix(4).flatMap(\.self)
   }
 
-  /// etcd logs JSON, with the cause between its time and a long trace; the line may be cut off.
+  /// Returns the `msg` and `error` fields of one of etcd's JSON log lines, without the time and the
+  /// trace.
+  ///
+  /// It uses a pattern instead of a parser, because the line may be truncated.
   private static func plain(_ line: String) -> String {
     guard line.hasPrefix("{\"") else { return line }
     let parts: [Substring] = line.matches(of: /"(?:msg|error)":"((?:[^"\\]|\\.)*)"/).map(\.output.1)

@@ -62,7 +62,9 @@ package struct WaitingPod: Sendable {
       ?? false
   }
 
-  /// Whether only the node, a Node object with its `pods`, can be why the pod has not started.
+  /// Whether `node` is the only possible reason why the pod has not started.
+  ///
+  /// `node` is the Node object, and `pods` are the pods on it.
   package func isDelayed(by node: JSONValue, with pods: [JSONValue], at now: Timestamp) -> Bool {
     let containers: [JSONValue] = pods.flatMap { $0["status"]?["containerStatuses"]?.array ?? [] }
     let isBusy: Bool = containers.contains { container in
@@ -106,7 +108,8 @@ package struct WaitingPod: Sendable {
 }
 
 extension JSONValue {
-  /// Whether a Deployment waits for the controller manager: for a reaction, or for its first pod.
+  /// Whether the controller manager has yet to observe a Deployment's change, or to create its
+  /// first pod.
   package var awaitsController: Bool {
     let generation: Int = self["metadata"]?["generation"]?.integer ?? 0
     let status: JSONValue? = self["status"]

@@ -11,7 +11,7 @@ extension [APIEvidence.Webhook] {
 
   /// Names the webhooks that can keep a restored cluster from starting; nil if none can.
   ///
-  /// Restored endpoints do not tell which of them still have a pod.
+  /// All candidates are named, because restored Endpoints do not show which ones still have a pod.
   package func restoreBlocker(_ kind: Failure.Kind) -> Failure? {
     let hooks: Self = filter { hook in
       hook.resources.contains { Self.written.contains(String($0.prefix { $0 != "/" })) }

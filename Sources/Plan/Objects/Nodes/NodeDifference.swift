@@ -47,8 +47,9 @@ package struct NodeDifference: Sendable, Equatable {
         && (node == nil || list.identities.contains(identity))
     }
 
-    // An interrupted run left it cordoned. If somebody has uncordoned it since, the mark must not
-    // make the next person's cordon look like Kubewright's.
+    // The drain annotation shows that an interrupted run cordoned the node. It is removed even if
+    // somebody has uncordoned the node since, or a later manual cordon would look like
+    // Kubewright's.
     let isCordoned = !staysCordoned && node.map(DrainAnnotation.cordons) == true
     let isMarked = !staysCordoned && node?["metadata"]?["annotations"]?[DrainAnnotation.key] != nil
     let drain = isCordoned ? ["uncordon"] : isMarked ? ["forget an interrupted drain"] : []
@@ -56,7 +57,7 @@ package struct NodeDifference: Sendable, Equatable {
       (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }
       + removed.map { "remove taint \($0)" } + stale.map { "remove label \($0)" }
       + staleAnnotations.map { "remove annotation \($0)" }
-    // `what` only counts the labels.
+    // `what` has only the number of labels, so a digest lets saved plans detect changed values.
     parts =
       drain.map { _ in .uncordon }
       + others.map { .other($0 == what ? "\($0) \(Digest(of: wanted.encoded).short)" : $0) }

@@ -60,7 +60,8 @@ package struct ChartRemoval: Sendable {
       if let tool, tool != record.successor(of: chart) {
         removals.insert(ObjectRemoval(handing: chart, to: tool), at: 0)
       }
-      // An unreadable kind may have further objects for that tool.
+      // The record of a hand-over is kept while a kind is unreadable: it may have more objects to
+      // hand over.
       if tool == nil || unwanted.unreadable.isEmpty { records.append(forgetting) }
     }
   }
@@ -84,7 +85,9 @@ package struct ChartRemoval: Sendable {
     removals.contains { $0.live?.release == chart.release && $0.patch == nil }
   }
 
-  /// Hooks may differ at each rendering, so they are stored once for each chart and its values.
+  /// Plans storing or forgetting the delete hooks of a release.
+  ///
+  /// Hooks may differ at each rendering, so they are stored only once for a given chart and values.
   private mutating func store(_ release: Release, _ record: ChartRecord) {
     let chart = release.spec
     let isStored = record.deleteHooks(of: release.spec) == .stored
@@ -115,14 +118,16 @@ package struct ChartRemoval: Sendable {
     // tool.
     guard stored.objects.isDisjoint(with: inUse), tool == nil else {
       removal.change.note = "they do not run, because objects of the chart stay in use"
-      // After the hand-over, no later run could detect that.
+      // The hooks are dropped first: after the hand-over, no later run could tell that they must
+      // not run.
       return removals.insert(removal, at: 0)
     }
     let events: [DeleteHooks.Event] = deletesObjects(of: chart) ? [.before, .after] : [.after]
     for event in events {
       let hooks = stored.due[event] ?? []
       due.append(Hooks(chart: chart, event: event, hooks: hooks))
-      // The hook's own step continues or replaces what an earlier run has left of it.
+      // Hook objects left by an earlier run are not pruned: the hook's own step resumes or replaces
+      // them.
       let own = Set(hooks.map(\.object).filter(\.isTemporaryHook).map(\.identity))
       removals.removeAll { own.contains($0.change.identity) }
     }

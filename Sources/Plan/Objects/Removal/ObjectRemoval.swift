@@ -17,7 +17,9 @@ package struct ObjectRemoval: Sendable {
   var live: APIObject?
   /// The tool that takes over the object.
   var successor: ChartSpec.Manager?
-  /// Applying it withdraws Kubewright's fields; `patch` is for an object that needs them.
+  /// An empty object which, when applied, removes the fields that only Kubewright has set.
+  ///
+  /// `patch` is used instead if the object cannot do without those fields.
   package var withdrawal: APIObject?
 }
 
@@ -30,7 +32,8 @@ extension ObjectRemoval {
     _ scope: ComparisonScope
   ) -> [Self] {
     guard case .now(let others, let charts) = scope.pruning else { return [] }
-    // An object exists in every version of its kind, and in several groups if the kind has moved.
+    // Match by kind and name, not by apiVersion: an object is served in every version of its kind,
+    // and in several groups if the kind has moved.
     let wanted = Dictionary(
       grouping: (scope.all + others).filter { $0.kind == kind.kind },
       by: \.name
@@ -73,7 +76,8 @@ extension ObjectRemoval {
     case .object: break
     case .fields: withdraw(from: live)
     case nil:
-      // Without its server, a webhook could block the API.
+      // Without recorded ownership, an object that others have written to is kept. Webhooks are
+      // deleted anyway, because they could block the API once their server is gone.
       let coauthors: [String] = FieldOwners(of: live.content).coauthors
       guard let other = coauthors.first, live.release.isEmpty, !ApplyOrder.callsServer(live),
         !SharedKeys.revokes(change)
@@ -98,7 +102,8 @@ extension ObjectRemoval {
   private mutating func withdraw(from live: APIObject) {
     keep()
     change.reason = "It existed before the spec named it."
-    // It is unknown which fields of a merged object were there before.
+    // An object that was applied by a merge keeps all fields: it is unknown which were there
+    // before.
     guard !LastApplied.isAnnotated(in: live.content),
       !FieldOwners(of: live.content).managers.isEmpty
     else { return }
@@ -154,7 +159,8 @@ extension ObjectRemoval {
 extension Release {
   /// Whether an object of this release stays, although this rendering does not have it.
   ///
-  /// Templates may leave out an object because `lookup` finds it, and hooks may create a key once.
+  /// A template may omit an object because `lookup` finds that it exists, and a hook may create a
+  /// key only once.
   fileprivate func stillNeeds(_ live: APIObject) -> Bool {
     !isDue || !live.hookEvents.isEmpty || !live.words(of: APIObject.generatedKey).isEmpty
   }

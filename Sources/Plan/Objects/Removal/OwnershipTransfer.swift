@@ -9,7 +9,7 @@ import Values
 /// Finds the objects that stay although the spec no longer has them, because another tool manages
 /// them.
 package struct OwnershipTransfer: Sendable {
-  /// The entries of the spec that name another tool.
+  /// The charts that the spec hands over to another tool, such as Helm or Flux.
   let handedOver: [ChartSpec]
   let record: ChartRecord
   /// The recorded releases that Kubewright no longer installs.
@@ -25,10 +25,10 @@ package struct OwnershipTransfer: Sendable {
     Set(removals.compactMap { $0.live?.release }).subtracting([""]).sorted()
   }
 
-  /// Returns the removals with a hand-over in the place of each deletion of another tool's object.
+  /// Returns the removals, with a hand-over instead of a deletion for each object of another tool.
   ///
-  /// A release is handed over as a whole, because tools do not write the objects that need no
-  /// change.
+  /// A release is handed over as a whole: tools do not write to unchanged objects, so only some of
+  /// its objects may show the new owner.
   func sparing(_ orphans: Orphans) -> [ObjectRemoval] {
     var removals = orphans.removals
     var evidence: Set<Int> = []
@@ -42,10 +42,12 @@ package struct OwnershipTransfer: Sendable {
       let tools: [ChartSpec.Manager?] = indices.map {
         namedSuccessor(of: release) ?? objects[$0].successor(helmRevisedAt: revised)
       }
-      // Flux also writes Helm's records.
+      // Any other tool takes precedence over Helm, because Flux also writes Helm's release records.
       let found = tools.compactMap(\.self)
       guard let tool = found.first(where: { $0 != .helm }) ?? found.first else { continue }
-      // A controller may apply only a part of an object, and would then drop all our fields.
+      // Field ownership passes only to Helm, or to a tool that the spec names. A detected
+      // controller may apply only part of an object, which would delete the other fields if it
+      // owned them.
       let withFields = tool == .helm || handedOver.contains { $0.release == release }
       for (index, shown) in zip(indices, tools) {
         removals[index].handOver(to: tool, withFields: withFields)

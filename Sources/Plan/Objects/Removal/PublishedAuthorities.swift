@@ -21,7 +21,10 @@ package enum PublishedAuthorities {
   private static let fields: [String: AuthorityName] = [
     "client-ca-file": .cluster, "requestheader-client-ca-file": .frontProxy,
   ]
-  /// A restore recognizes the cluster's data by any CA in this object, also with older keys.
+  /// The annotation that keeps the withdrawn CAs.
+  ///
+  /// A restore recognizes the cluster's data by any CA in this ConfigMap, so this lets it work with
+  /// an older state directory.
   private static let annotation: String = "kubewright/former-authorities"
 
   /// Adds the patch to the `removals` of a plan, which follow the changes of all API servers.
@@ -47,7 +50,9 @@ package enum PublishedAuthorities {
     return []
   }
 
-  /// Whether all other CAs were removed before; their API server would undo each further plan.
+  /// Whether all untrusted CAs in the object were withdrawn before, and have come back.
+  ///
+  /// Some API server still publishes them, and would undo every further removal.
   static func haveReturned(in object: JSONValue, _ pki: PKIBundle) -> Bool {
     Set(others(in: object, pki).values.joined()).isSubset(of: previous(in: object))
   }

@@ -7,7 +7,8 @@ import Values
 
 /// Finds the volumes and Secrets that Kubernetes deletes together with other objects.
 ///
-/// It needs only what a deletion can affect. While that is unread, its functions throw a `Query`.
+/// Only the objects that a deletion can affect are read. When a function needs data that is not
+/// read yet, it throws a `Query`; the caller fetches that data and calls it again.
 package struct StoredData: Sendable {
   /// The objects of a core kind in one namespace, or in all.
   package struct List: Sendable, Hashable {
@@ -24,11 +25,12 @@ package struct StoredData: Sendable {
   package enum Query: Error {
     case list(List)
     case owner(APIObject)
-    /// All that `trace` needs for these deleted objects, so that no search restarts for each owner.
+    /// Requests everything that `trace` needs for these deleted objects at once, to avoid a retry
+    /// for each owner.
     case dependents([APIObject])
   }
 
-  /// Without the objects that are being deleted.
+  /// The lists read so far, without objects that are already being deleted.
   package var lists: [List: [APIObject]] = [:]
   /// By identity.
   package var owners: [String: Owner] = [:]
@@ -116,7 +118,7 @@ package struct StoredData: Sendable {
 
   /// Returns the lists that may have dependents of `deleted`.
   package static func lists(near deleted: [APIObject]) -> [List] {
-    // An owner is in the namespace of its dependents, or has none.
+    // An owner is either in the namespace of its dependents, or cluster-scoped.
     let isEverywhere = deleted.contains { $0.namespace == nil }
     let namespaces: [String?] = isEverywhere ? [nil] : deleted.map(\.namespace).distinct
     let kinds: [String] = [Self.claim, "Secret"] + (isEverywhere ? [Self.volume] : [])

@@ -14,7 +14,8 @@ package struct UnreadableKind: Sendable {
 
   /// Returns nil if the list has failed for another reason.
   package init?(_ kind: GroupKind, listFailure failure: Failure) {
-    // The cache of such a kind never fills, so its lists may keep getting 429.
+    // The API server's watch cache for such a kind never fills, so listing it may keep returning
+    // 429.
     guard failure.isServerError || failure.status == 429 else { return nil }
     self.kind = kind
     why = TerminalText.escape(failure.why ?? failure.what)

@@ -6,9 +6,9 @@ package import Planner
 import Resources
 import Values
 
-/// Says what stops when a plan deletes the software of a preset.
+/// Warns about what stops working when a plan deletes the software of a preset.
 ///
-/// One word in the spec is enough for that, and the deletion is one line among many.
+/// A one-word edit of the spec can cause that, and the deletion is easy to miss in a long plan.
 package enum PresetOutages {
   package static func warnings(of changes: [ObjectChange]) -> [String] {
     let deleted = Set(changes.filter { $0.action == .remove }.map(\.identity))

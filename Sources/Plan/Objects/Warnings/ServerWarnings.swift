@@ -17,7 +17,7 @@ package struct ServerWarnings: Sendable {
 
   /// The message for users; nil if they cannot act on it.
   package var message: String? {
-    // Users cannot change Kubewright's own objects, except for the level of a namespace.
+    // Users cannot change Kubewright's own objects, except for a namespace's Pod Security level.
     guard !texts.isEmpty, object.isFromUser || object.kind == "Namespace" else { return nil }
     var failure: Failure = object.failure(
       "the API server warns",
@@ -36,7 +36,8 @@ package struct ServerWarnings: Sendable {
 
   /// Returns the message for a plan with the changes `pending`; nil if the object does not change.
   ///
-  /// A dry run sees the present level of the namespace, which the same plan may replace.
+  /// Pod Security warnings are dropped if the plan sets the namespace's level, because the dry run
+  /// saw the old level.
   package func message(among pending: [ObjectComparison.Pending]) -> String? {
     guard !texts.isEmpty, pending.contains(where: { $0.object.identity == object.identity }) else {
       return nil
@@ -53,7 +54,7 @@ package struct ServerWarnings: Sendable {
     text.hasPrefix("would violate PodSecurity")
   }
 
-  /// Returns how to run pods that the level of their namespace forbids.
+  /// Returns the remedy for pods that their namespace's Pod Security level forbids.
   package static func podSecurityRemedy(in namespace: String, isFromChart: Bool) -> String {
     // Other workloads share these namespaces, and a chart's `podSecurity` cannot change them.
     let isShared: Bool = ["default", "kube-public"].contains(namespace)

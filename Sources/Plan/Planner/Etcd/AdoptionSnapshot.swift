@@ -9,7 +9,7 @@ import Values
 /// The snapshot of etcd that `up` saves before it replaces the members of an adopted cluster.
 package struct AdoptionSnapshot {
   private let observedState: ObservedState
-  /// The hosts that still have their previous members.
+  /// The hosts that still have the etcd member from before the adoption.
   private let previous: [String]
 
   package init(_ observedState: ObservedState) {
@@ -38,7 +38,9 @@ package struct AdoptionSnapshot {
     }
   }
 
-  /// Why the takeover would begin without a snapshot; a switch may have no `etcdctl` to take one.
+  /// The error if the takeover would begin without a snapshot.
+  ///
+  /// EOS switches are exempt, because they may have no `etcdctl` to take one.
   var fault: Failure? {
     let hosts: [String] = observedState.cluster.hosts.filter { host in
       previous.contains(host.name)
@@ -46,7 +48,8 @@ package struct AdoptionSnapshot {
     }.map(\.name)
     guard !hosts.isEmpty, sources.isEmpty, !isResumed else { return nil }
     let hasTool: Bool = hosts.contains(where: observedState.canSaveEtcd)
-    // An interrupted run may have stopped the only member, which only this run can start.
+    // An interrupted run may have stopped the only member. Failing here would leave etcd down,
+    // because only this run can start it again.
     if hasTool, hosts.contains(where: wasChanged) { return nil }
     return Failure(
       .preflight,

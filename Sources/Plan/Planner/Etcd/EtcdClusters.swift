@@ -8,7 +8,7 @@ package import Components
 /// any host knows to be replaced is never the current one.
 package struct EtcdClusters: Sendable {
   package let identity: EtcdIdentity
-  /// The cluster of each host that has other data than the current one.
+  /// The etcd cluster ID of each host whose data is not from the current cluster, by host name.
   package let strays: [String: String]
   /// The hosts with data of the current cluster.
   let holders: [String]
@@ -21,7 +21,8 @@ package struct EtcdClusters: Sendable {
     func current(_ ids: [String?]) -> String? {
       ids.compactMap(\.self).first { !replaced.contains($0) }
     }
-    // A host without data may have missed an interrupted first run.
+    // Only hosts with data count here. A host without data may have missed an interrupted first
+    // run, so the ID that it expects may be stale.
     let claims = disks.map(\.value).filter { $0.cluster != nil }
       .compactMap { current([$0.expected.id, $0.cluster]) }
     let id =

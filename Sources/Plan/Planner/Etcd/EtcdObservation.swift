@@ -22,7 +22,7 @@ package struct EtcdObservation: Sendable {
   package var members: [EtcdMember] = []
   /// Hosts whose members work, or would without an alarm.
   package var healthy: Set<String> = []
-  /// The IDs of the members that take part; nil if that is not known.
+  /// The IDs of the members that are connected to the cluster; nil if that is not known.
   package var connected: Set<String>?
   package var leader: String?
   /// Whether etcd accepts no writes, because its database is full.

@@ -24,7 +24,8 @@ extension EtcdPlan {
       case (nil, false):
         joining.append(host.name)
       case (nil, true):
-        // A member on another host has newer data, also if that host is losing the role.
+        // The data is stale if another host has a current member, even if that host is losing the
+        // role.
         let isStale = holders.contains { holder in found.members.contains { $0.isOn(holder) } }
         throw EtcdPlanError.notMember(host.name, found.members, isStale: isStale)
       }
@@ -57,7 +58,8 @@ extension EtcdPlan {
         let previous = holders.first(where: member.isOn)
         let isEmpty = cluster.hosts.contains { member.isOn($0) && found.hasData[$0.name] != nil }
         var removal = Removal(id: member.id, name: member.name, reason: .unwanted)
-        // A learner has no vote, and keeps others from joining.
+        // A learner is removed first, like a member without data: it has no vote, and no other
+        // member can join while it exists.
         if member.isLearner || isEmpty && previous == nil {
           removal.reason = .lostData
         } else if found.connected?.contains(member.id) == false,
@@ -66,7 +68,7 @@ extension EtcdPlan {
           removal.reason = .silent
         }
         if removal.reason == .unwanted, let previous {
-          // The host may have got another name in the same edit.
+          // The spec edit that removed the role may also have renamed the host.
           removal.name = previous.name
           retiring.append(removal)
           members.append(member)
@@ -89,8 +91,9 @@ extension EtcdPlan {
 
   private mutating func recordJoining(_ members: [EtcdMember], _ found: EtcdObservation) {
     var urls = members.filter { !$0.name.isEmpty }.flatMap { member in
-      // A host may have the name of a member that leaves later. etcd would take both for one member;
-      // it compares only their addresses with its list. Source: ValidateClusterAndAssignIDs of etcd.
+      // A joining host may have the name of a member that leaves later, and etcd would treat both
+      // entries as one member. Renaming the old entry is safe, because etcd compares only the
+      // addresses with its member list. Source: ValidateClusterAndAssignIDs of etcd.
       let name = joining.contains(member.name) ? "\(member.name)_former" : member.name
       return member.peerURLs.map { "\(name)=\($0)" }
     }
@@ -98,7 +101,7 @@ extension EtcdPlan {
       urls.append("\(host.name)=\(Etcd.peerURL(of: host))")
       record.initialClusters[host.name] = EtcdInitialCluster(members: urls, state: .existing)
     }
-    // If this run is interrupted, these members may be needed for quorum.
+    // Leaving members stay in the record, because quorum may need them if this run is interrupted.
     for member in leaving + retiring where !member.hasLostData && !joining.contains(member.name) {
       record.initialClusters[member.name] = found.record.initialClusters[member.name]
     }

@@ -5,7 +5,9 @@ import Values
 
 /// etcd's requirements for a run that skips some of its members.
 extension EtcdPlan {
-  /// Checks that the `holders` of data are a majority; the run may have to repair them first.
+  /// Checks that the reachable hosts with data, `holders`, are a majority of the voting members.
+  ///
+  /// They need not be healthy, because the run may repair them first.
   func requireQuorum(among holders: [String], _ found: EtcdObservation) throws {
     let voters = found.members.isEmpty ? hosts.count : found.members.count { !$0.isLearner }
     guard !absent.isEmpty, !Quorum(of: voters).isReached(by: holders.count) else { return }
@@ -16,7 +18,10 @@ extension EtcdPlan {
     )
   }
 
-  /// Checks that only dead members leave: that is the one change which cannot weaken the quorum.
+  /// Checks that, while etcd hosts are skipped, the only membership change is removing dead
+  /// members.
+  ///
+  /// That is the one change that cannot weaken the quorum.
   func requireSameMembers(_ found: EtcdObservation) throws {
     guard !absent.isEmpty else { return }
     let voters = found.members.filter { !$0.isLearner && !$0.name.isEmpty }

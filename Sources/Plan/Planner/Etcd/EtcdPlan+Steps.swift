@@ -52,14 +52,19 @@ extension EtcdPlan {
     stage == .etcd ? promotions(batch.map(\.host).filter((joining + learners).contains)) : []
   }
 
-  /// Ends etcd's stage; until now, quorum may need the members outside the spec.
+  /// The steps that end the etcd stage.
+  ///
+  /// Working members outside the spec are removed only here, because quorum may need them until
+  /// then.
   package var lastSteps: [EtcdStep] {
     moves + removals(leaving.filter { !leavesFirst($0) })
       + (record.phase == .running ? [] : [EtcdStep(.record)])
   }
 
-  /// Members with new addresses cannot find each other, so each restart may bring the quorum that
-  /// the address update needs.
+  /// The steps that update the peer URLs of members whose hosts have new addresses.
+  ///
+  /// The update needs quorum, which may be missing while moved members cannot find each other. Any
+  /// restart may restore it, so these steps are repeated between batches.
   private var moves: [EtcdStep] {
     moved.sorted { $0.key < $1.key }.map { EtcdStep(.move(member: $1), [$0], asking: present) }
   }

@@ -11,9 +11,9 @@ package struct EtcdPlan: Sendable {
     package enum Reason: Sendable {
       /// Its data is gone, or it never had a vote.
       case lostData
-      /// Its host is not in the spec with the role, and the others have no connection to it.
+      /// The spec has no etcd host for the member, and the other members have no connection to it.
       case silent
-      /// Its host is not in the spec with the role, and it may still run.
+      /// The spec has no etcd host for the member, but it may still be running.
       case unwanted
     }
 
@@ -117,7 +117,10 @@ package struct EtcdPlan: Sendable {
     }
   }
 
-  /// Only a host that has lost the role may have replaced data: the run deletes it.
+  /// Checks that no host has the data of another etcd cluster.
+  ///
+  /// A host that has lost the etcd role may have the data of a replaced cluster, because the run
+  /// deletes that data.
   private func requireOneCluster(_ found: EtcdObservation) throws {
     let clusters = found.clusters
     let strays = clusters.strays.filter { host, id in
@@ -130,12 +133,12 @@ package struct EtcdPlan: Sendable {
     throw EtcdPlanError.twoClusters(clusters, strays: strays.keys.sorted(), hasQuorum: hasQuorum)
   }
 
-  /// No member answers: the run starts those that have data, and the others wait.
+  /// Plans the repair if no member answers: hosts with data start, and the others join later.
   private mutating func repair(_ holders: [HostSpec], _ found: EtcdObservation) throws {
     let previous = holders.filter { !$0.roles.contains(.etcd) }.map(\.name)
     if let host = previous.first { throw EtcdPlanError.cannotLeave(host, previous) }
     let names = holders.map(\.name)
-    // Members find each other if one with a vote keeps its address.
+    // Members can find each other again only if a voting member keeps its address.
     let voters = names.filter { record.learners?.contains($0) != true }
     for group in [voters, names] where group.count > 1 && found.moved.isSuperset(of: group) {
       throw EtcdPlanError.allMoved(group)
@@ -143,7 +146,8 @@ package struct EtcdPlan: Sendable {
     isUnknown = true
     postponed = hosts.map(\.name).filter { !(names + absent).contains($0) }
     guard !record.isFormed else { return }
-    // An interrupted run left initial members. They need each other first, and not the new hosts.
+    // An earlier run was interrupted while it bootstrapped etcd. Its initial members need each
+    // other for quorum, so they start now, and only hosts that were added since have to wait.
     var needed: [String] = []
     for name in names {
       guard let initial = found.record.initialClusters[name] else { continue }
@@ -166,7 +170,8 @@ extension EtcdObservation {
   fileprivate func requireNoData(gone: [String]) throws {
     switch record.phase {
     case .none, .bootstrapping: return
-    // All hosts are new machines. But a reload deletes all signs of an adopted cluster, too.
+    // If all hosts are new machines, there is no data to protect. That is not certain for an
+    // adopted cluster, whose switches also look new after a reload.
     case .running where !isInstalled && gone.isEmpty && record.adoptedData == nil: return
     case .running, .adopted:
       throw EtcdPlanError.noData(gone: gone, record, EtcdRecoverySources(self))

@@ -28,7 +28,7 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   package var learners: [String]?
   /// The release of Kubernetes that used the data at the end of the last run, if it is known.
   package var release: KubernetesVersion?
-  /// Set if a reset has ended the cluster on record without reaching a host of its members.
+  /// True if a reset marked the cluster as removed, but reached no etcd host, so it may still run.
   private var isAbandoned: Bool?
 
   package init(
@@ -51,15 +51,16 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     /// These hosts bootstrap an empty cluster for the Kubernetes cluster of this name.
     case found([HostSpec], name: String)
     case adopt(directories: [String: String]?)
-    /// A run has read which cluster the hosts have.
+    /// A run has read the ID of the etcd cluster from the hosts.
     case identify(EtcdIdentity)
     /// The members have had quorum.
     case serve
     /// All data is set aside, and `seed` will bootstrap a new cluster from a snapshot.
     case restore(seed: HostSpec, token: String, replacing: [String])
-    /// These hosts have no data any more; with `all`, hosts that left the spec do not count either.
+    /// A reset has deleted the data on these hosts.
     ///
-    /// They are `elsewhere` if none of them is known to be the machine of a member.
+    /// With `all`, recorded members whose hosts have left the spec are forgotten too. `elsewhere`
+    /// means that none of the wiped machines is known to have had a member.
     case reset([String], all: Bool, elsewhere: Bool = false)
   }
 
@@ -100,9 +101,10 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
     return next
   }
 
-  /// Returns the directory that still has the data of the member on `host`, as far as the record tells.
+  /// Returns the directory in which `adopt` found the data of `host`, if that data is still
+  /// current.
   ///
-  /// A member that joined again has new data, and the directory may have the previous.
+  /// A member that has rejoined since has new data, so the directory may hold an outdated copy.
   package func adoptedData(of host: String) -> String? {
     phase == .adopted || isFormed && initialClusters[host]?.state == .new ? adoptedData?[host] : nil
   }

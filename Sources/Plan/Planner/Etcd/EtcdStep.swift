@@ -14,14 +14,16 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     case move(member: String)
     /// Waits until etcd keeps its quorum when the hosts stop.
     case awaitQuorum
-    /// Waits until a member takes part again; none is healthy while the database is full.
+    /// Waits until a member has a leader again.
+    ///
+    /// A health check would not do, because no member is healthy while the database is full.
     case awaitLeader
     /// Prepares a member's log for the next release of etcd.
     case checkpoint
     case free(EtcdSpace)
     /// Clears the alarm CORRUPT, or fails if the members on these hosts have different data.
     case disarmCorruption
-    /// Records that etcd has data, which an interrupted run must not lose.
+    /// Records that etcd has data, so that this is known even if the run is interrupted later.
     case record
   }
 

@@ -101,7 +101,10 @@ extension ObservedState {
   }
 
   package var eks: EKSMembership? { eksCluster?.membership }
-  /// nil does not mean that the cluster is new: `servers` tells whether they were asked.
+  /// The state of the running cluster.
+  ///
+  /// It is nil both for a new cluster and before the API servers are queried; check `servers` to
+  /// tell the two apart.
   package var running: RunningCluster? { servers?.running }
   package var hasExpiredCA: Bool { servers?.hasExpiredCA == true }
   package var isEndpointBroken: Bool { servers?.isEndpointBroken == true }

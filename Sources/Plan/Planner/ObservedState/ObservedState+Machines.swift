@@ -16,7 +16,10 @@ extension ObservedState {
     package var skipped: [String: Failure]
     /// The host facts that earlier runs recorded, if this run skips any host.
     package var recordedFacts: [String: HostFacts] = [:]
-    /// The facts of hosts that a reset leaves alone but whose names it found on other machines.
+    /// The facts of hosts that are not being reset, but whose names the reset found on other
+    /// machines.
+    ///
+    /// They show whether those machines are clones.
     package var originals: [String: HostFacts]
     /// The addresses that hosts had before this run, if the spec has others.
     package var previousAddresses: [String: IPAddress]
@@ -44,7 +47,7 @@ extension ObservedState {
   package var recordedFacts: [String: HostFacts] { machines?.recordedFacts ?? [:] }
   package var previousAddresses: [String: IPAddress] { machines?.previousAddresses ?? [:] }
 
-  /// Returns the observed state with these facts, and with the rest of what the probes have found.
+  /// Returns the observed state with `facts` replaced and the other probe results unchanged.
   package func with(facts: [String: HostFacts]) -> Self {
     var found: Machines = machines ?? Machines(facts: facts)
     found.facts = facts
@@ -54,9 +57,10 @@ extension ObservedState {
 
 /// Which machine each host is.
 extension ObservedState {
-  /// Whether machines get identities.
+  /// Whether Kubewright stores a `MachineIdentity` on each host.
   ///
-  /// EC2 and Systems Manager have IDs of their own, and their nodes do not have the spec's names.
+  /// EC2 instances and Systems Manager nodes get none: AWS gives them IDs, and their node names are
+  /// not the host names in the spec.
   var hasIdentities: Bool {
     cluster.controlPlane.eks.map { $0.hybrid?.usesSystemsManager == false } ?? true
   }
@@ -87,7 +91,8 @@ extension ObservedState {
     let isOnFlash: Bool = spec?.losesDisk(by: found) == true
     return HostGuard(
       cluster: cluster.name,
-      // A reset without credentials applies to the cluster that the probe has found.
+      // A reset without credentials has no CA to compare, so it expects the CA that the probe
+      // found.
       owner: authority ?? found?.owner,
       machine: machine,
       isOnFlash: isOnFlash,

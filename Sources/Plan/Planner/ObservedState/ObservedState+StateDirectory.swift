@@ -19,7 +19,7 @@ extension ObservedState {
     package var changedWorkers: [String]
     /// The health baselines of changed hosts that have not yet passed their health check.
     package var baselines: [String: Baseline]
-    /// The workers whose services have not worked since kube-proxy began to leave.
+    /// The workers on which no check of Services has passed since the removal of kube-proxy began.
     package var uncheckedServices: [String]
     package var reboot: RebootRecord?
     /// The restore that is unfinished.
@@ -58,7 +58,7 @@ extension ObservedState {
   package var stateDirectory: String { record.directory }
   package var lacksKeys: Bool { record.lacksKeys }
   package var sharedVersion: Int { record.sharedVersion }
-  /// The etcd record, as `etcd` updates it once etcd is planned.
+  /// The etcd record from the etcd plan, or the stored record if etcd is not planned yet.
   package var etcdRecord: EtcdRecord { etcd?.record ?? record.etcd }
   package var recordedMachines: [String: Set<String>] { record.machines }
   package var changedWorkers: [String] { record.changedWorkers }
@@ -77,7 +77,7 @@ extension ObservedState {
     /// New and renewed credentials, as lines of the plan.
     package var changes: [String]
     package var renewsAdmin: Bool = false
-    /// The names in the API servers' certificates that are still those of a lost CA, by host name.
+    /// The names in API server certificates that were issued by a lost CA, by host name.
     package var borrowedNames: [String: [String]] = [:]
 
     package init(

@@ -7,8 +7,9 @@ package import Spec
 package import Values
 
 extension ObservedState {
-  /// The upgrade path, which the planner chooses between two reads because the second read depends
-  /// on it.
+  /// The sequence of releases that leads to the spec's release.
+  ///
+  /// The planner chooses it before all state is read, because the remaining reads depend on it.
   package struct UpgradePath: Sendable {
     /// The spec, at the release that this plan brings.
     package var cluster: ClusterSpec
@@ -46,7 +47,7 @@ extension ObservedState {
 }
 
 extension Planner {
-  /// Returns the minors that an upgrade passes, and for which `routed` needs a release.
+  /// Returns the intermediate minors of an upgrade for which `routed` needs a patch release.
   package static func missingMinors(_ observedState: ObservedState) -> [Minor] {
     stops(observedState).filter { $0.begun == nil }.map(\.minor)
   }
@@ -81,7 +82,10 @@ extension Planner {
     return observedState.with(found).with(upgradePath)
   }
 
-  /// An interrupted upgrade ends with the release that it began with.
+  /// Returns the intermediate minors of the upgrade, each with the patch release already in use, if
+  /// any.
+  ///
+  /// An interrupted upgrade thus finishes with the release that it began with.
   private static func stops(_ observedState: ObservedState) -> [(
     minor: Minor, begun: KubernetesVersion?
   )] {
@@ -92,9 +96,10 @@ extension Planner {
       .map { minor in (minor, running.releases.values.filter { $0.minor == minor }.max()) }
   }
 
-  /// Keeps etcd at a previous default during an outage, which forbids upgrades.
+  /// Keeps etcd at its previous default version while servers are skipped.
   ///
-  /// Nobody has asked for the new default, so it must not block a repair.
+  /// Upgrades are refused during an outage. The user has not asked for the new default version, so
+  /// it must not block a repair.
   static func postponingDefaultEtcd(_ observedState: ObservedState) -> ObservedState {
     let cluster: ClusterSpec = observedState.cluster
     let releases: Set<KubernetesVersion> = Set((observedState.running?.etcd ?? [:]).values)

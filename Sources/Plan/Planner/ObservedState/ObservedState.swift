@@ -8,11 +8,12 @@ package import Values
 
 /// The state read from the state directory, the hosts and the cluster.
 ///
-/// Each reading gives one part, and `with` returns an observed state that has it. A part is nil if
-/// it was not read. Parts are in the order of their readings, and dictionaries are by host name.
+/// It is read in parts, and `with` returns a copy that has one more part. A part is nil until it is
+/// read. The parts are declared in the order in which they are read, and dictionaries are keyed by
+/// host name.
 ///
-/// Shorthands such as `facts` and `hosts` list what was found so far. To conclude that something
-/// does not exist, ask its part.
+/// Shorthands such as `facts` and `hosts` are empty for a part that was not read. Before concluding
+/// that something does not exist, check that its part is not nil.
 package struct ObservedState: Sendable {
   package private(set) var record: Record
   package private(set) var machines: Machines?
@@ -135,7 +136,7 @@ extension ObservedState {
     return binaries
   }
 
-  /// The facts of the hosts, with the recorded ones of those that this run leaves out.
+  /// The facts of all hosts; for skipped hosts, those that an earlier run recorded.
   package var lastKnownFacts: [String: HostFacts] {
     recordedFacts.filter { skipped[$0.key] != nil }.merging(facts) { $1 }
   }

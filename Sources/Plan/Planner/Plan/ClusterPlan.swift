@@ -20,7 +20,7 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
     case afterRepair
     /// Charts and Jobs are compared with the cluster as this plan leaves it.
     case charts
-    /// Like `charts`, for a cluster that the run has created, which templates could not see before.
+    /// Like `charts`, after the run has created the cluster, which chart templates can now query.
     case afterCreation
   }
 
@@ -51,7 +51,7 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var warnings: [String] = []
   /// The warning that says that a newer spec was applied.
   package var rollback: String?
-  /// The fingerprint of each SSH host key that the run trusts first, by host name.
+  /// The fingerprint of each SSH host key that this run trusts for the first time, by host name.
   package var newHostKeys: [String: String] = [:]
   /// Whether the operator's own certificate is among the credentials.
   package var renewsAdmin = false
@@ -158,7 +158,7 @@ package struct LaterUpgrade: Sendable, Equatable, Encodable {
   package var objects: [ObjectChange] = []
   /// The hosts that are drained before they change.
   package var drained: [String] = []
-  /// Why the pods of other hosts stay, by host name.
+  /// The reason why each undrained host is not drained, by host name.
   package var staying: [String: Drain.Blocker] = [:]
 }
 

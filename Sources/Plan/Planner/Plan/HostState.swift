@@ -14,7 +14,7 @@ package struct HostState: Sendable {
   package var changes: [Change]
   /// nil unless the run discards the state of the host's node.
   package private(set) var rebuild: Rebuild?
-  /// The removals that wait for a service.
+  /// The removals that are postponed to the stage of the service that uses the resource.
   var removals: [ResourceID: ServiceFiles.Removal] = [:]
 
   package init(
@@ -77,8 +77,8 @@ extension HostState {
   /// Compares what a host should have with what it has, and with what its manifest lists.
   ///
   /// `podLimit` is the number of pods that its node accepts now, if the API has reported it.
-  /// `policies` are those in the state of its kubelet. With `editsManagers`, the spec has other
-  /// resource managers than `adopt` has found.
+  /// `policies` are the resource manager policies in the kubelet's state files. `editsManagers`
+  /// means that the spec's resource manager settings differ from those that `adopt` found.
   package init(
     _ host: String,
     _ desired: [StagedResource],
@@ -134,7 +134,8 @@ extension HostState {
     {
       guard previous != wanted else { return }
     } else {
-      // The settings of an adopted kubelet may be in any file.
+      // An adopted kubelet may have its settings in any file, so use the policies in its state
+      // files.
       guard observed[Planner.kubeletUnit]?.exists == true,
         isEdited || !wanted.policies.isSuperset(of: policies)
       else { return }
@@ -150,7 +151,8 @@ extension HostState {
           || $0.id == Planner.kubeletUnit && $0.action == .restart
       })
     else { return }
-    // Flags may win over an adopted kubelet's file, and `podsPerCore` may lower the API's number.
+    // Neither source of the previous limit is reliable alone: flags may override the configuration
+    // file of an adopted kubelet, and `podsPerCore` may lower the number that the API reports.
     let own: [UInt8]? =
       manifest.contains { $0.id == config.id } ? observed[config.id]?.content : nil
     let previous: Int = max(running ?? 0, Kubelet.podLimit(in: own ?? config.bytes))

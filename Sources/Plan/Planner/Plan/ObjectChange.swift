@@ -11,18 +11,19 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   /// The difference as text, without secrets.
   package var diff: String?
   package var reason: String
-  /// The host whose node this is, if it stays one.
+  /// For a change to a Node, the name of its host, if that host remains a node.
   package var host: String?
-  /// The host whose node this is, if the cluster answers and does not have it.
+  /// For a Node that the API reports as missing, the name of its host.
   package var unregisteredHost: String?
-  /// The parts that a saved plan compares, if an interrupted run can leave a part of the change
-  /// undone.
+  /// The separate parts of a change that an interrupted run can leave half done.
+  ///
+  /// Saved plans compare these parts instead of the whole change.
   package var parts: [Part]?
   /// The data that the change destroys permanently.
   package var losses: [Loss] = []
   /// Whether a hook or a Job runs, or the object is deleted and created again.
   package var runsOrReplaces = false
-  /// A remark that depends on how far a run has come, so that saved plans do not compare it.
+  /// A remark that depends on the progress of a run, and that saved plans therefore do not compare.
   package var note: String?
   /// Tells apart objects of the same name whose kinds are in different API groups.
   package var identity = ""
@@ -31,7 +32,7 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var turn = Phase.objects
   /// Whether the run waits for the rollout of its chart.
   package var isAwaited = true
-  /// Whether the change belongs to the removals at the end, whose successors must run first.
+  /// Whether this is a removal that waits until the end, when the replacing workloads are running.
   package var followsRollouts: Bool = false
 
   /// When a change is made; those of a chart follow the order of the cases.

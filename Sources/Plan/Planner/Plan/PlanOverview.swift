@@ -9,7 +9,9 @@ import Values
 /// It names services and packages, and counts the other new things. Whatever changes something that
 /// the hosts have already keeps its own line.
 package enum PlanOverview {
-  /// Whether the plan adds hosts, and disturbs no others: an overview shows no steps.
+  /// Whether the plan only adds hosts and disrupts no others.
+  ///
+  /// Only such a plan may be shown as an overview, which omits the steps.
   package static func suits(_ plan: ClusterPlan) -> Bool {
     guard !plan.newWorkers.isEmpty else { return plan.isFirst && !plan.isEmpty }
     let isNew = newness(in: plan)

@@ -75,7 +75,8 @@ struct PlanSummary {
       restarts && observedState.apiServers.count == 1 ? ["the only API server restarts"] : []
     let last: KubernetesVersion =
       plan.later.last?.kubernetes ?? observedState.cluster.kubernetes.version
-    // A renewal or a reboot ignores another release in the spec.
+    // Renewals and reboots install no binaries, so they do not upgrade even if the spec's release
+    // differs.
     let installs: Bool = hosts.contains(where: \.changesBinary) || !plan.later.isEmpty
     guard installs, let first = observedState.release, first != last else { return risks }
     if first.minor < last.minor { risks.append("only a restore can undo this") }
@@ -145,7 +146,9 @@ struct PlanSummary {
     return clauses.isEmpty ? [] : ["the run \(clauses.sentence)"]
   }
 
-  /// A service that the manifest lists has only stopped.
+  /// Returns the roles that the host gains in this plan.
+  ///
+  /// Starting a service that the manifest already lists is not a new role: it had only stopped.
   private func gainedRoles(of host: HostPlan) -> [Role] {
     let installed: [String] = (observedState.manifests[host.host] ?? []).compactMap(\.id.service)
     return Role.allCases.filter { role in

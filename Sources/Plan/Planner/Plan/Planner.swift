@@ -121,8 +121,10 @@ package enum Planner {
       for id in KubeProxy.leaving(among: removals) { stageOf[id] = .addons }
     }
     return Dictionary(grouping: host.changes) { change -> Stage in
-      // Services that other hosts take over stop first, and the node stops once its pods can move.
-      // A node's services use its packages and binaries until they restart.
+      // On a host that stops being a node, services that other hosts take over are removed first,
+      // and the rest in the workers stage, when its pods can move. On a host that stays a node,
+      // packages and binaries also wait for that stage, because its services use them until they
+      // restart.
       let stage =
         stageOf[change.id]
         ?? (leaves && !successive.contains(change.id) || stays && used.contains(change.id.kind)
@@ -145,8 +147,8 @@ package enum Planner {
 
   /// Returns the stage that removes resources from the host.
   ///
-  /// It is the first one, which frees ports and names, unless other hosts must take over the role
-  /// before.
+  /// Removals normally come in the first stage, to free ports and names. They come later if other
+  /// hosts must first take over a role.
   private static func retirement(of host: HostState) -> Stage {
     let removed = Set(host.changes.filter { $0.action == .remove }.map(\.id))
     func isUnit(_ name: String, in ids: some Sequence<ResourceID>) -> Bool {

@@ -4,9 +4,9 @@ package import Components
 package import Spec
 package import Values
 
-/// Decides which addresses and pod subnets from Node objects reach the files of other hosts.
+/// Decides which addresses and pod subnets from Node objects are used to configure other hosts.
 ///
-/// A kubelet can write both, so the spec and the record come first.
+/// A kubelet can write both to its Node, so the spec and the state directory take precedence.
 package struct ReportedNodes: Sendable {
   /// The subnets to keep, by node name.
   package private(set) var subnets: [String: PerFamily<CIDR>]
@@ -45,7 +45,8 @@ package struct ReportedNodes: Sendable {
         continue
       }
       if let reported = node.podSubnet, reported != recorded[node.name] {
-        // Without a record, a host's subnet shows whether the spec has the cluster's network.
+        // A spec host without a recorded subnet keeps the reported one unchecked. `PodSubnets` then
+        // fails if the spec's pod network does not match it.
         let fault: String? =
           isHost && recorded[node.name] == nil
           ? nil : Self.fault(of: reported, for: node.name, owners, cluster.network)

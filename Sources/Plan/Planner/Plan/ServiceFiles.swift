@@ -10,7 +10,7 @@ import Resources
 struct ServiceFiles {
   /// When a file is removed.
   enum Removal: Sendable, Equatable {
-    /// A service still looks for the file, and restarts without it.
+    /// A service's configuration still covers the file, so the service restarts when it is removed.
     case withRestart(Stage)
     /// A service may need the file until the service has its new settings.
     case notBefore(Stage)
@@ -36,7 +36,7 @@ struct ServiceFiles {
     stageSandboxes()
     stageChanges()
     let wanted = Set(desired.map(\.resource.id))
-    // A path must be freed before another resource takes it.
+    // If a desired resource needs the same path, the removal is not postponed.
     stageRemovals(
       manifest.map(\.id).filter { id in
         !wanted.contains(id) && !wanted.contains { ($0.name + "/").hasPrefix(id.name + "/") }
@@ -56,7 +56,8 @@ struct ServiceFiles {
     }
   }
 
-  /// A new sandbox release restarts the kubelet, so it rolls out one node at a time.
+  /// Makes a new release of a sandbox runtime restart the kubelet, so that it rolls out node by
+  /// node.
   private mutating func stageSandboxes() {
     guard let kubelet = services.first(where: { $0.unit.id == Planner.kubeletUnit }) else { return }
     var unit: Unit = kubelet.unit
@@ -82,7 +83,7 @@ struct ServiceFiles {
 
   private mutating func stageRemovals(_ ids: [ResourceID]) {
     let files = ids.filter { [File.kind, Link.kind].contains($0.kind) }
-    // Pods need their sandbox until the drain.
+    // Pods need their sandbox runtime until the node is drained.
     for id in ids where id.kind == UnpackedArchive.kind { removals[id] = .notBefore(.workers) }
     guard !files.isEmpty else { return }
     let present = FileConsumers(desired.map(\.resource))
@@ -90,7 +91,7 @@ struct ServiceFiles {
     for (_, stage, unit) in services {
       for file in previous.files(among: files, readBy: unit) { removals[file] = .notBefore(stage) }
     }
-    // Pulls need the previous settings until the node has the new ones.
+    // Image pulls need the previous registry settings until the node has the new ones.
     for file in files where RegistryFiles.includes(file.name) {
       removals[file] = .notBefore(.workers)
     }
@@ -101,7 +102,8 @@ struct ServiceFiles {
       desired[index].resource = .unit(unit)
     }
     guard let last = removals.values.map(\.stage).max() else { return }
-    // The removed files were not read, and they may refer to each other.
+    // The contents of removed files were not read, so any of them may be referenced by a file whose
+    // removal is postponed. They therefore all wait for the last such stage.
     for file in files where removals[file] == nil && !Self.isForFirstStage(file.name) {
       removals[file] = .notBefore(last)
     }

@@ -43,7 +43,9 @@ struct WorkerBatches {
       && host.state.observed[Planner.kubeletUnit]?.exists == true
   }
 
-  /// Pods may still run there, so a change that needs a drain waits for its turn.
+  /// Whether the node is already down, so that it can change together with other such nodes.
+  ///
+  /// It is false if the change needs a drain, because pods may still be running there.
   private func isDown(_ host: Host) -> Bool {
     guard host.state.observed[Planner.kubeletUnit]?.exists == true, host.plan.disruptions.isEmpty
     else { return false }

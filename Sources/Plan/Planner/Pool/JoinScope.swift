@@ -22,13 +22,13 @@ package enum JoinScope {
     return desired.filter { lists.contains($0.resource.id) }
   }
 
-  /// Returns the observed state in which the other hosts only get the lists of nodes.
+  /// Returns the observed state in which existing hosts only have their node lists updated.
   package static func narrowed(_ observedState: ObservedState) -> ObservedState {
     let newcomers: [String] = observedState.newcomers
     let hosts: [HostState] = observedState.hosts.map { host in
       guard !newcomers.contains(host.host) else { return host }
       let lists: Set<ResourceID> = NodeLists.resources(among: host.desired)
-      // A host of an interrupted `up` may have nothing yet.
+      // After an interrupted `up`, a host may have no services yet; such a host is left alone.
       let isInstalled: Bool = observedState.manifests[host.host, default: []].contains {
         $0.id.kind == Unit.kind
       }

@@ -10,7 +10,7 @@ package struct PatchChoice: Sendable, Equatable, Codable {
 
   package init() {}
 
-  /// Notes the `newest` release of the source; a later release has been withdrawn.
+  /// Records the `newest` release of the source, and forgets later ones, which must be withdrawn.
   package mutating func note(_ newest: KubernetesVersion, at now: Timestamp) {
     firstSeen = firstSeen.filter { seen in
       KubernetesVersion(seen.key).map { $0.minor == newest.minor && $0 <= newest } ?? false

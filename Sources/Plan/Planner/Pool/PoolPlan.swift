@@ -82,7 +82,7 @@ package struct PoolNote: Sendable, Equatable, Codable {
 /// The state of a Node object.
 package struct PoolNode: Sendable, Equatable {
   package let address: IPAddress?
-  /// nil while its kubelet reports.
+  /// When the kubelet stopped reporting its status; nil while it reports.
   package let silentSince: Timestamp?
   /// False for a node that a kubelet has registered again after its removal.
   package let hasSubnet: Bool

@@ -24,7 +24,10 @@ package struct PoolPolicy: Sendable {
     self.now = now
   }
 
-  /// False if the node was deleted, even if the kubelet has registered a new node since.
+  /// Whether the member's original Node still exists.
+  ///
+  /// A Node that the kubelet registered again after a deletion has no pod subnet, and does not
+  /// count.
   private func hasOwnNode(_ name: String) -> Bool { nodes[name]?.hasSubnet == true }
 
   private func isSilent(_ member: HostSpec) -> Bool {
@@ -38,7 +41,7 @@ package struct PoolPolicy: Sendable {
     }
   }
 
-  /// Returns why a machine is refused without a login.
+  /// Returns why a machine is refused even before an SSH login is tried.
   package func refusal(of machine: Announcement) -> String? {
     let address: IPAddress = machine.address
     guard
@@ -67,8 +70,8 @@ package struct PoolPolicy: Sendable {
       }
     }
     let hosts: Set<String> = Set(cluster.hosts.map(\.name))
-    // A node that matches both is the machine's own, as after a restore without the state
-    // directory.
+    // A Node with both the same name and the same address is no conflict: it is this machine's
+    // Node, for example after a restore without the state directory.
     let other: String? = nodes.filter {
       !hosts.contains($0.key) && ($0.key == machine.name) != ($0.value.address == address)
     }.keys.min()
@@ -90,10 +93,15 @@ package struct PoolPolicy: Sendable {
     }
   }
 
-  /// The members that may be removed, and whose volumes matter.
+  /// The members whose Node is missing or unresponsive.
+  ///
+  /// They are checked for local volumes before removal.
   package var silentMembers: [String] { cluster.members.filter(isSilent).map(\.name) }
 
-  /// `answers` are those of the machines without a `refusal`, the oldest announcement first.
+  /// Returns the machines that join and the members that are removed.
+  ///
+  /// `answers` has the SSH login results of the machines without a `refusal`, oldest announcement
+  /// first.
   package func plan(
     answers: [(machine: Announcement, answer: Response)],
     unreachable: Set<String>,
@@ -151,7 +159,7 @@ package struct PoolPolicy: Sendable {
     return plan
   }
 
-  /// Returns why a silent member stays until a person deletes its node.
+  /// Returns why an unresponsive member is kept until a person deletes its Node.
   package func hold(of member: HostSpec, _ withVolumes: Set<String>) -> String? {
     guard nodes[member.name] != nil else { return nil }
     if withVolumes.contains(member.name) { return "it has local volumes" }

@@ -7,11 +7,11 @@ import Resources
 package import Spec
 package import Values
 
-/// Checks that workers get a containerd that fits their kubelet, and can change over to it.
+/// Checks that workers get a containerd that supports their kubelet, and can safely switch to it.
 package enum ContainerdChecks {
   static let remedy = "set runtime.containerd.source to project"
 
-  /// Whether a new host should get the project's containerd, because its own is missing or too old.
+  /// Whether a new host should get upstream containerd, because its own is missing or too old.
   package static func prefersProject(_ facts: HostFacts, at minor: Minor) -> Bool {
     let catalog = Catalog.standard
     guard facts.tools["dockerd"] == nil, catalog.has(.criV1, at: minor),
@@ -115,7 +115,8 @@ package enum ContainerdChecks {
           remedy: "set artifacts.versions.containerd to \(own) or later"
         )
       }
-      // The user may revert a change that has failed.
+      // Without the marker file, upstream containerd has never started: the change to it failed,
+      // and the user may revert it.
       guard change.action == .remove, facts.paths.contains(Probe.projectContainerd) else {
         return nil
       }
@@ -128,7 +129,8 @@ package enum ContainerdChecks {
     }
   }
 
-  /// Returns a warning if workers need their distribution's containerd, and it has none.
+  /// Returns a warning if workers use their distribution's containerd, but there is no such
+  /// package.
   package static func missingWarning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
     let hosts = cluster.hosts(with: .worker).filter { host in
       host.runtime.engine == .containerd && !UpstreamContainerd.isUsed(on: host)
@@ -139,7 +141,8 @@ package enum ContainerdChecks {
       + "package for it: \(remedy)"
   }
 
-  /// Returns a warning if workers have an older containerd than its project tests with the minor.
+  /// Returns a warning if workers have an older containerd than upstream tests with this Kubernetes
+  /// minor.
   static func untestedWarning(cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
     let minor = cluster.kubernetes.version.minor
     guard let oldest = Catalog.standard.testedContainerd(at: minor) else { return nil }

@@ -67,8 +67,10 @@ struct DiscardedSettings {
       + paths.joined(separator: ", ")
   }
 
-  /// If a unit last started with the desired files, any difference in them did not come from the
-  /// spec.
+  /// The warning about files that were edited on the host.
+  ///
+  /// If a unit last started with exactly the desired files, the spec has not changed them since.
+  /// Any difference must then be a local edit.
   private var editedFiles: String? {
     let resources = host.desired.map(\.resource)
     let fingerprints = HostScript.fingerprints(of: resources)
@@ -95,7 +97,8 @@ struct DiscardedSettings {
     guard host.changes.contains(where: { $0.id == Self.containerdFile && $0.action == .update })
     else { return nil }
     let keys = setup.containerdKeys.filter { key in
-      // Debian's package sets the directory of the plugin opt.
+      // Debian's package sets the path of containerd's `opt` plugin, so that is not a user's
+      // setting.
       setup.containerdFolders[key] == nil && !key.hasSuffix(".opt.path")
         && !Self.clusterKeys.contains(key.split(separator: ".").last ?? "")
     }
@@ -135,7 +138,7 @@ struct DiscardedSettings {
       default: continue
       }
     }
-    // storage.conf uses this name for the setting.
+    // storage.conf has the name `driver` for CRI-O's `storage_driver`.
     wanted["driver"] = wanted["storage_driver"]
     return setup.settings.compactMap { setting in
       guard let value = wanted[setting.key], value != setting.value else { return nil }

@@ -53,7 +53,7 @@ package enum EndpointStatus: Sendable, Equatable {
 }
 
 extension ObservedState {
-  /// Refuses an endpoint at an address that its host has given up.
+  /// The errors if the API endpoint is the previous address of a control-plane host.
   var previousEndpointBlockers: [Failure] {
     guard let endpoint = cluster.controlPlane.endpoint, let address = IPAddress(endpoint.host),
       address != cluster.controlPlane.virtualIP,

@@ -7,7 +7,7 @@ package import Values
 /// Finds handler binaries that hosts lack, and directories that block an archive's installation.
 package struct HandlerFiles {
   package private(set) var faults: [Failure] = []
-  /// Binaries that are missing on hosts whose runtime does not change, and outdated sandboxes.
+  /// Warnings about outdated sandboxes, and about missing binaries if the runtime does not change.
   package private(set) var warnings: [String] = []
 
   package init(_ hosts: [HostState]) {

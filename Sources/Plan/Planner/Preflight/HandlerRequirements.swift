@@ -29,7 +29,9 @@ struct HandlerRequirements {
     Failure(.preflight, host: host.name, what, why: why, remedy: remedy)
   }
 
-  /// Only the device counts: some drivers, such as PVM, provide it without the CPU's extensions.
+  /// The error if a handler needs virtualization and the host has no /dev/kvm.
+  ///
+  /// CPU flags are not required, because drivers such as PVM provide the device without them.
   private var virtualization: Failure? {
     guard let name = host.runtime.handlers.first(where: \.type.needsVirtualization)?.name,
       !facts.paths.contains("/dev/kvm")

@@ -56,7 +56,7 @@ struct HostConflicts {
     let resolvers = ResolverConflicts(cluster: cluster, hosts: hosts)
     let uuids = Dictionary(grouping: hosts) { $0.setup.productUUID }
     var doubts: [(host: String, text: String)] = []
-    // A host with another cluster is refused for that, and the rest follows from it.
+    // A host that has another cluster fails a separate check. Its conflicts would only be symptoms.
     for host in hosts where host.facts.foreign.isEmpty {
       let system =
         SystemConflicts(cluster: cluster, host: host).conflicts

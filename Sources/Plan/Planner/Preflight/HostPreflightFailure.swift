@@ -33,13 +33,14 @@ package struct HostPreflightFailure: Sendable {
     var present = observedState.facts
     var past = observedState.facts
     for (name, var facts) in observedState.facts {
-      // The diagnosis compares the clocks of all hosts with each other.
+      // The clock check is disabled here, because the diagnosis compares the hosts' clocks itself.
       facts.clockSkewSeconds = 0
-      // The probe alone does not ask AWS.
+      // The host probe does not query AWS, so use the recorded instance details.
       facts.instance = recorded[name]?.instance
       facts.managedInstance = recorded[name]?.managedInstance
       var previous: HostFacts = recorded[name] ?? facts
-      // A run needs more free space than a cluster does.
+      // `up` needs more free flash than a running cluster, so a shortage must not count as
+      // breaking.
       previous.flash = facts.flash
       let isKnown: Bool = recorded[name] != nil || !observedState.cluster.isEKS
       (present[name], past[name]) = isKnown ? (facts, previous) : (nil, nil)
@@ -77,7 +78,9 @@ package struct HostPreflightFailure: Sendable {
       }
   }
 
-  /// The other checks concern the state directory, which has findings of its own.
+  /// Returns the failed preflight checks of the hosts.
+  ///
+  /// The other checks concern the state directory, which the diagnosis reports separately.
   private static func refusals(of observedState: ObservedState) throws -> [Failure] {
     try [PreflightCheck.Phase.answers, .hosts].flatMap {
       try PreflightCheck.failures($0, of: observedState, for: .up)

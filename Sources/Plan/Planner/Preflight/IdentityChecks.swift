@@ -7,15 +7,15 @@ import Values
 
 /// Checks that the address of each host leads to a machine of this cluster, and to the right one.
 package enum IdentityChecks {
-  /// Returns an error for each host that has another owner, or has joined under another name.
+  /// Returns an error for each host that trusts another cluster CA, or has joined under another
+  /// name.
   static func faults(_ observedState: ObservedState) -> [Failure] {
     faults(observedState, allowing: { _, _, _ in false })
   }
 
-  /// Returns the identity errors for `up`, which renames a machine that stays at its recorded
-  /// address.
+  /// Returns the identity errors for `up`, which allows renaming a machine at its recorded address.
   ///
-  /// Later checks refuse that for nodes.
+  /// Later checks still reject the new name if the machine is a node.
   static func faultsExceptRenamed(_ observedState: ObservedState) -> [Failure] {
     faults(observedState) { host, _, identity in
       observedState.recordedMachines[host]?.contains(identity.id) == true
@@ -52,7 +52,8 @@ package enum IdentityChecks {
       if let own = observedState.authority, let owner = facts.owner, owner != own {
         let why: String = "the host trusts the CA \(owner.short), not \(own.short)"
         var failure: Failure = KeyChecks.foreignCA(observedState.cluster.name, host: host, why: why)
-        // The state directory is right if any host has its CA.
+        // If any host trusts this state directory's CA, the fault is with this host, not the
+        // directory.
         if observedState.facts.values.contains(where: { $0.owner == own }) {
           failure.kind = .preflight
         }
@@ -67,7 +68,9 @@ package enum IdentityChecks {
     }
   }
 
-  /// Other checks report the hosts of clusters with other names.
+  /// Returns the facts of the hosts that are new or belong to a cluster with the spec's name.
+  ///
+  /// Other checks report the remaining hosts.
   private static func members(of observedState: ObservedState) -> [String: HostFacts] {
     observedState.facts.filter {
       [nil, observedState.cluster.name].contains($0.value.manifestCluster)
@@ -103,7 +106,9 @@ package enum IdentityChecks {
     )
   }
 
-  /// Without the credentials, two clusters with the same name cannot be told apart.
+  /// Returns an error if the hosts trust different CAs, and the state directory has none.
+  ///
+  /// The hosts then belong to clusters with the same name, and nothing shows which one is meant.
   private static func mixedOwners(_ observedState: ObservedState) -> [Failure] {
     let owners: [String: Digest] = members(of: observedState).compactMapValues(\.owner)
     guard observedState.authority == nil, Set(owners.values).count > 1 else { return [] }

@@ -6,9 +6,9 @@ import Resources
 package import Spec
 package import Values
 
-/// Rejects changes that would end all pods of a host, cut them off, or delete etcd's data.
+/// Rejects changes that would stop or disconnect all pods of a host, or delete etcd's data.
 ///
-/// `up` would remove the old part from all hosts before they get the new one.
+/// `up` would remove the old component from all hosts before it installs the new one.
 package enum ImmutableSettingChecks {
   /// Returns the errors of a host that has `previous` and would get `wanted`.
   package static func faults(
@@ -69,7 +69,9 @@ package enum ImmutableSettingChecks {
     return faults + networkFaults(of: cluster, from: previous, to: wanted)
   }
 
-  /// A renamed node would keep the pod bridge of the old one, and no pod would start.
+  /// Returns the error for renaming a node.
+  ///
+  /// The new node would keep the pod bridge of the old one, and no pod would start.
   static func renamed(_ node: String, to host: String, in cluster: ClusterSpec) -> Failure {
     // A reset under a name that the spec still has would drain and delete that host's node.
     let remedy: String =
@@ -84,7 +86,7 @@ package enum ImmutableSettingChecks {
     )
   }
 
-  /// Network errors are the same for all hosts.
+  /// Returns the errors for changed network settings, which name no host because they apply to all.
   private static func networkFaults(
     of cluster: ClusterSpec,
     from previous: ImmutableHostSettings,
@@ -92,7 +94,7 @@ package enum ImmutableSettingChecks {
   ) -> [Failure] {
     var faults: [Failure] = []
     if previous.podNetwork != wanted.podNetwork {
-      // Presets put nothing of their own on a host.
+      // A preset installs no files on hosts, so its type is known only from the spec.
       let type = cluster.network.cni.preset == nil ? wanted.podNetwork : cluster.network.cni
       faults.append(
         Failure(
@@ -183,13 +185,15 @@ package enum ImmutableSettingChecks {
       observedState.facts[host.host]?.manifestCluster == observedState.cluster.name,
       let node = observedState.running?.nodes?.first(where: { $0.name == host.host })
     else { return previous }
-    // The manifest of an adopted node lists its kubelet only when its turn comes.
+    // An adopted node's manifest lists no kubelet until the node is taken over, so its current
+    // settings come from its files and its Node object.
     let ids: [ResourceID] = host.desired.map(\.resource.id)
     let found = ImmutableHostSettings(ids, observed: host.observed)
     guard found.engine != nil else { return previous }
     previous.engine = node.engine
     previous.domain = found.domain
-    // Switches need `bridge` or `vxlan`, because a reload erases a network made by hand.
+    // An adopted cluster with switches may move to `bridge` or `vxlan`, because a switch reload
+    // erases a manually configured network.
     let hasSwitches: Bool = observedState.cluster.hosts.contains { spec in
       observedState.facts[spec.name].map { spec.profile(by: $0) } == .eos
     }
@@ -202,7 +206,8 @@ package enum ImmutableSettingChecks {
 
   /// Returns the changes in the spec that would break the running cluster.
   static func clusterFaults(_ observedState: ObservedState) -> [Failure] {
-    // Adopted hosts have no manifest yet, but a kubelet.
+    // Adopted hosts have no manifest yet either, but their running kubelet shows that they are not
+    // new.
     let new = observedState.facts.filter { _, found in
       found.manifestCluster == nil
         && !found.listening.contains { OpenPort.kubelet.ports.contains($0.port) }

@@ -5,10 +5,9 @@ import Facts
 import Resources
 import Values
 
-/// Rejects changes that would make a running worker of EKS another node, or a node of another
-/// cluster.
+/// Rejects changes to the node name, the cluster or the DNS server of a running EKS worker.
 ///
-/// Its pods would end without a drain, or not find services any more.
+/// Its pods would stop without a drain, or no longer resolve services.
 struct JoinedNode {
   /// A host whose kubelet has run.
   let host: HostState
@@ -16,7 +15,10 @@ struct JoinedNode {
 
   var faults: [Failure] { [otherCluster, otherName, otherDNS].compactMap(\.self) }
 
-  /// A cluster keeps its endpoint or its certificate authority when the other one changes.
+  /// The error if the host belongs to another EKS cluster.
+  ///
+  /// Both the endpoint and the CA must differ, because either one alone can change within a
+  /// cluster.
   private var otherCluster: Failure? {
     guard let server = change(of: "server: ", in: "/etc/kubernetes/kubelet.conf"),
       let authority = contents(of: EKSKubeconfig.authorityPath),
@@ -35,7 +37,9 @@ struct JoinedNode {
     )
   }
 
-  /// EKS knows instances by EC2's name for them, which may replace any other.
+  /// The error if the node would be renamed.
+  ///
+  /// EKS identifies an instance by its EC2 private DNS name, so a change to that name is allowed.
   private var otherName: Failure? {
     guard let name = change(of: "--hostname-override=", in: "/kubelet.service") else { return nil }
     guard membership.hybrid == nil else { return otherHybridName(name.old, name.new) }
@@ -52,7 +56,7 @@ struct JoinedNode {
   }
 
   private func otherHybridName(_ old: String, _ new: String) -> Failure? {
-    // A new registration in AWS Systems Manager has another ID.
+    // Registering again in AWS Systems Manager gives the host a new ID, so that change is allowed.
     let isRegistered = old.hasPrefix("mi-")
     guard !isRegistered || !new.hasPrefix("mi-") else { return nil }
     return Failure(

@@ -23,7 +23,9 @@ struct KernelConflicts {
     )
   }
 
-  /// The Raspberry Pi's own kernel with small pages does not help: it has 39-bit addresses.
+  /// The conflict if the host needs gVisor, but its memory pages are not 4 KiB.
+  ///
+  /// The Raspberry Pi's own 4 KiB kernel is no fix, because it has 39-bit addresses instead of 48.
   ///
   /// Source: google/gvisor issues 8196 and 9618.
   private var pageSize: Conflict? {

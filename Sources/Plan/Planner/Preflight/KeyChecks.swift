@@ -8,7 +8,9 @@ package import Values
 
 /// Checks that the state directory has the cluster's credentials.
 package enum KeyChecks {
-  /// New keys would lock out the hosts of an existing cluster.
+  /// Returns an error if the cluster exists, but the state directory lacks its keys.
+  ///
+  /// Generating new keys would lock out its hosts.
   static func missingKeys(_ observedState: ObservedState) -> [Failure] {
     let name = observedState.cluster.name
     let facts = observedState.facts
@@ -24,7 +26,9 @@ package enum KeyChecks {
     return [Failure(.state, host: host.name, what, why: why, remedy: MissingKeys.remedy)]
   }
 
-  /// Only control planes keep the shared state, and no worker may hold up a run.
+  /// Returns an error if a control plane has a newer shared state than the state directory.
+  ///
+  /// Workers are ignored: they do not store the shared state, and must not be able to block a run.
   static func outdatedState(_ observedState: ObservedState) -> [Failure] {
     let isOutdated = observedState.names(with: .controlPlane).compactMap { observedState.facts[$0] }
       .contains {
@@ -53,10 +57,10 @@ package enum KeyChecks {
     )
   }
 
-  /// Returns why this state directory must not change the cluster: its hosts trust another cluster CA.
+  /// Returns an error if the hosts trust another cluster CA than the one in this state directory.
   ///
-  /// New certificates would lock out every host. A single host with another file and no other
-  /// owner is drift, which `up` repairs.
+  /// New certificates would lock out every host. If only one host has a different CA file, and no
+  /// other cluster owns that host, this is drift, which `up` repairs.
   ///
   /// - Parameters:
   ///   - cluster: the cluster.
@@ -80,10 +84,10 @@ package enum KeyChecks {
     )
   }
 
-  /// Returns why this state directory must not change the cluster: it lacks the key of its secrets.
+  /// Returns an error if the state directory lacks the key that encrypts the cluster's Secrets.
   ///
-  /// A copy from before a new key, or one that is not complete, would make all secrets unreadable.
-  /// `keys` are the digests of the keys in the state directory.
+  /// Applying an incomplete directory, or a copy from before a key rotation, would make all Secrets
+  /// unreadable. `keys` are the digests of the keys in the state directory.
   package static func lostSecretsKey(
     _ cluster: ClusterSpec,
     facts: [String: HostFacts],
@@ -105,8 +109,8 @@ package enum KeyChecks {
 
   /// Returns why encryption cannot begin in this run: a running API server has no key yet.
   ///
-  /// API servers restart one at a time, so it could not read what the first one encrypts.
-  /// `isKeyNew` tells that this run makes the cluster's first key.
+  /// API servers restart one at a time, so that server could not read the Secrets that the first
+  /// restarted one encrypts. `isKeyNew` means that this run creates the cluster's first key.
   package static func missingSecretsKey(
     _ cluster: ClusterSpec,
     facts: [String: HostFacts],
@@ -131,10 +135,11 @@ package enum KeyChecks {
     )
   }
 
-  /// Returns why this state directory must not change the cluster: it lacks the key of its tokens.
+  /// Returns an error if the state directory lacks the key that signs service account tokens.
   ///
-  /// A copy from before a new key would make the tokens of all pods invalid, and those of the old
-  /// key valid again. `keys` are the digests of the public keys in the state directory.
+  /// Applying a copy from before a key rotation would invalidate the tokens of all pods, and make
+  /// tokens signed with the old key valid again. `keys` are the digests of the public keys in the
+  /// state directory.
   package static func lostTokenKey(
     _ cluster: ClusterSpec,
     facts: [String: HostFacts],
@@ -154,6 +159,8 @@ package enum KeyChecks {
     }
   }
 
+  /// Extends `remedy` with advice for a host that has missed a key rotation.
+  ///
   /// Host facts do not show which key is newer, so the user must decide.
   private static func unlessMissed(_ remedy: String) -> Remedy {
     """

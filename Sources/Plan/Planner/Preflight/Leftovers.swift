@@ -28,7 +28,9 @@ struct Leftovers {
 
   private var installsNetwork: Bool { cluster.network.cni != .none }
 
-  /// Runtimes use the first file in the order of names.
+  /// The conflict if the runtime would use another pod network's CNI configuration.
+  ///
+  /// Runtimes use the first file in alphabetical order.
   private var networkFiles: Conflict? {
     guard host.isWorker, installsNetwork || host.isNew else { return nil }
     let paths = CNIDirectory.rivals(
@@ -77,7 +79,8 @@ struct Leftovers {
     }
     guard !paths.isEmpty else { return nil }
     return Conflict(
-      // The owner of a running node may have repeated the cluster's settings there.
+      // On a running node this is only a warning, because the drop-in may repeat the cluster's
+      // settings.
       host.isNew ? .fatal : .doubtful,
       "has drop-ins that replace the command of a service",
       why: "it would not start with the cluster's settings",

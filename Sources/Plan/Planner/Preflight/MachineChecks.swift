@@ -99,7 +99,7 @@ package enum MachineChecks {
         remedy: "set both clocks (chronyc makestep): new certificates are not valid in the past"
       )
     }
-    // A member may run binaries that the user has built into the cache.
+    // Only new hosts are checked: an existing one may run cached binaries that the user has built.
     if facts.manifestCluster == nil,
       [[.published], [.published, .build]].contains(cluster.artifacts.sources),
       let lack = architectureFault(of: host.name, facts: facts, at: cluster.kubernetes.version)

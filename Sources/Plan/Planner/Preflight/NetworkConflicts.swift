@@ -11,13 +11,13 @@ struct NetworkConflicts {
   private let cluster: ClusterSpec
   private let nodeAddresses: Set<IPAddress>
   private let isRunning: Bool
-  /// Whether routers or other software may have to bring the routes to pods.
+  /// Whether routes into the pod network are expected, for example from routers or other software.
   private let expectsRoutes: Bool
 
   init(cluster: ClusterSpec, hosts: [ProbedHost]) {
     let spec = cluster.network
     self.cluster = cluster
-    // The networks of the spec are settings of the control plane.
+    // The spec's pod and service networks apply only if the spec has its own control plane.
     networks =
       cluster.hosts(with: .controlPlane).isEmpty
       ? []
@@ -74,7 +74,8 @@ struct NetworkConflicts {
 
   /// Whether the overlap cannot be intended.
   ///
-  /// A wider network may have the cluster's as an unused part, and a route may be meant for pods.
+  /// Some overlaps are harmless: the cluster's network may be an unused part of a wider network,
+  /// and a route may exist to reach pods.
   private func collides(_ use: NetworkUse, with network: CIDR, on host: ProbedHost) -> Bool {
     switch use.kind {
     case .address(let address):
@@ -82,7 +83,8 @@ struct NetworkConflicts {
     case .route(let gateway):
       guard use.network.prefix > network.prefix, !expectsRoutes else { return false }
       if let gateway { return !nodeAddresses.contains(gateway) }
-      // WireGuard has such routes to the pods of its peers.
+      // A route without a gateway is accepted on the interface that has the node IP, because
+      // WireGuard routes to the pods of its peers that way.
       return !host.setup.networks.contains {
         $0.kind == .address(host.spec.nodeIP) && $0.interface == use.interface
       }
@@ -101,7 +103,8 @@ struct NetworkConflicts {
     )
   }
 
-  /// The networks of a running cluster cannot change.
+  /// Returns the remedy `other`, and suggests changing `key` only if the cluster is not running
+  /// yet.
   private func remedy(_ key: String, or other: String) -> String {
     isRunning ? other : "set \(key) to a network that no host uses, or \(other)"
   }

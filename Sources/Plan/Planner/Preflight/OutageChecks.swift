@@ -34,7 +34,8 @@ struct OutageChecks {
     )
   }
 
-  /// This is known before any binary is fetched.
+  /// The error if the spec changes the Kubernetes release, which can be checked before any
+  /// download.
   var releaseFault: Failure? {
     observedState.release.flatMap { $0 == observedState.cluster.kubernetes.version ? nil : upgrade }
   }
@@ -42,7 +43,7 @@ struct OutageChecks {
   func fault(of plan: ClusterPlan) -> Failure? {
     if upgrades(plan) { return upgrade }
     if let etcd = observedState.etcd, etcd.healing.isEmpty {
-      // The restart of a member that is broken or full may be its repair.
+      // Only healthy members are protected, because a restart may repair a broken or full one.
       let working = etcd.present.filter { !etcd.unhealthy.contains($0) }
       let stopping = plan.hosts(in: .etcd).hosts(where: \.stopsMember).filter(working.contains)
       let action = "restart etcd on \(stopping.joined(separator: ", "))"
@@ -64,7 +65,10 @@ struct OutageChecks {
     return ["the API pauses while its last server, on \(last.host), restarts"]
   }
 
-  /// A worker may catch up with an upgrade that all servers have finished.
+  /// Whether the plan upgrades the cluster.
+  ///
+  /// A new kubelet does not count if the worker only catches up with an upgrade that all servers
+  /// have finished.
   private func upgrades(_ plan: ClusterPlan) -> Bool {
     let isFinished = observedState.etcdRecord.release == observedState.cluster.kubernetes.version
     let binaries = ["etcd", APIServer.name] + (isFinished ? [] : [Kubelet.name])
@@ -87,7 +91,9 @@ struct OutageChecks {
     return changed.first { usable == [$0.host] && $0.restartsAPIServer }
   }
 
-  /// A brief API outage is better than expired certificates.
+  /// Whether the host's changes only renew credentials.
+  ///
+  /// That may restart the last API server: a brief outage is better than expired certificates.
   private func onlyRenews(_ plan: HostPlan) -> Bool {
     let credentials =
       observedState.hosts.first { $0.host == plan.host }.map(Renewal.credentials) ?? []

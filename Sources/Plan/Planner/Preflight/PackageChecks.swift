@@ -36,7 +36,7 @@ package enum PackageChecks {
       )
     }
     let packages = host.changes.filter { $0.id.kind == Package.kind && $0.action != .remove }
-    // On Debian, settings of apt can make /usr writable while it works.
+    // apt is exempt, because it can be configured to remount /usr writable during an installation.
     guard directories.contains("/usr"), !packages.isEmpty, let manager = facts.packageManager,
       manager != .apt
     else { return nil }

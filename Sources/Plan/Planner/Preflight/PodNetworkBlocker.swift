@@ -21,7 +21,7 @@ package enum PodNetworkBlocker: Sendable, Equatable {
 
   /// Returns nil if the facts show no obstacle, whatever pod network the spec has.
   package init?(cluster: ClusterSpec, facts: [String: HostFacts]) {
-    // API servers connect to pods too. Members of etcd do not.
+    // Control planes count because API servers connect to pods; etcd members do not.
     let hosts = cluster.hosts.filter { !$0.roles.isDisjoint(with: [.worker, .controlPlane]) }
       .compactMap { host in facts[host.name].map { (spec: host, facts: $0) } }
     if let cloud = hosts.compactMap(\.facts.cloud).first {

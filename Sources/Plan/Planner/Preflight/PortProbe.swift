@@ -28,7 +28,8 @@ package struct PortProbe: Sendable {
 
   /// Returns the probes among the hosts that have `facts`; none without a new host.
   ///
-  /// Each has a server at one end, so their number is linear in the number of workers.
+  /// Every probe involves a control-plane or etcd host, so their number grows only linearly with
+  /// the number of workers.
   package static func all(in cluster: ClusterSpec, facts: [String: HostFacts]) -> [Self] {
     func isNew(_ host: HostSpec) -> Bool { facts[host.name]?.manifestCluster == nil }
     let hosts: [HostSpec] = cluster.hosts.filter { facts[$0.name] != nil }
@@ -36,7 +37,7 @@ package struct PortProbe: Sendable {
     let members: [HostSpec] = hosts.filter { $0.roles.contains(.etcd) }
     var probes: [Self] = []
     for (index, target) in hosts.enumerated() {
-      // A host's own firewall drops packets until `up` opens it.
+      // Targets with a firewall are skipped, because it drops packets until `up` opens the ports.
       guard let found = facts[target.name], !found.hasFirewall, found.firewalld == nil,
         found.filterChains == nil
       else { continue }
@@ -57,7 +58,8 @@ package struct PortProbe: Sendable {
       }
       if target.roles.contains(.controlPlane) {
         let nodes: [HostSpec] = hosts.filter { $0.roles.contains(.worker) }
-        // Behind a load balancer, only pods connect to the server itself.
+        // With a load balancer, only pods connect to the API server directly, so a node can join
+        // anyway.
         let endpoint: String? = cluster.controlPlane.endpoint?.host
         let isDirect: Bool = endpoint == nil || endpoint == target.nodeIP.description
         add(cluster.controlPlane.port, from: nodes, isRequired: isDirect)
@@ -84,7 +86,8 @@ package struct PortProbe: Sendable {
   /// - Throws: `Failures` (`preflight`) if a host cannot join.
   package static func judge(_ outcomes: [Outcome], in cluster: ClusterSpec) throws -> [String] {
     let allow: String = "allow \(portList(of: cluster)) between the hosts, or correct their nodeIP"
-    // Routing protocols may still converge, and a server that is about to move refuses too.
+    // Missing routes and refused connections are only warnings: routing protocols may still
+    // converge, and a server that is about to change its address also refuses connections.
     let kinds: [(result: Connection, isValidation: Bool, what: String, remedy: String)] = [
       (.silent, true, "time out, so a firewall or a security group drops them", allow),
       (.rejected, true, "are rejected by a firewall or a router", allow),

@@ -28,7 +28,9 @@ struct PresetConflicts {
     )
   }
 
-  /// Distributions such as RHEL add newer features to an old kernel.
+  /// Returns a conflict if the kernel is older than the preset requires.
+  ///
+  /// It is only a warning, because distributions such as RHEL backport features to old kernels.
   private func kernel(for preset: Preset) -> Conflict? {
     guard let oldest = preset.oldestKernel, let found = host.facts.kernelVersion,
       Minor(found.major, found.minor) < oldest
@@ -51,9 +53,10 @@ struct PresetConflicts {
     )
   }
 
-  /// Refuses the catalog's version on workers without BTF, also in a running cluster.
+  /// Rejects a preset's default chart version on workers without BTF, even in a running cluster.
   ///
-  /// That version changes without an edit of the user, and older ones happened to work there.
+  /// The default comes from the catalog, so it can change without a spec edit, and older versions
+  /// happened to work without BTF.
   static func versionFaults(_ observedState: ObservedState) -> [Failure] {
     let cluster: ClusterSpec = observedState.cluster
     guard let preset = cluster.presets.first(where: \.needsBTF), let release = preset.releases.last,
@@ -73,7 +76,9 @@ struct PresetConflicts {
     }
   }
 
-  /// No policy of firewalld can match the mark by which the preset's own rule accepts these packets.
+  /// Returns a conflict if firewalld rejects the packets that the preset redirects to its proxies.
+  ///
+  /// The preset's own rule accepts them by a packet mark, which no firewalld policy can match.
   private func proxies(of preset: Preset) -> Conflict? {
     guard host.isNew, preset.redirectsToProxies, host.facts.firewalld?.usesIPTables == false else {
       return nil
@@ -98,9 +103,10 @@ struct PresetConflicts {
     )
   }
 
-  /// The other modes forward such traffic to pods, which our rules allow.
+  /// The conflict if the host's firewall may block LoadBalancer traffic in kube-proxy's IPVS mode.
   ///
-  /// A rule for whole addresses would also open the host's own services there.
+  /// The other modes forward this traffic to pods, which Kubewright's rules allow. Opening the load
+  /// balancer addresses entirely would also expose the host's own services on them.
   private var balancedAddresses: Conflict? {
     guard host.facts.filtersInput, cluster.addons.loadBalancer != nil,
       cluster.network.proxyMode == .ipvs

@@ -17,7 +17,7 @@ struct ResolverConflicts {
 
   init(cluster: ClusterSpec, hosts: [ProbedHost]) {
     let dns = cluster.addons.dns
-    // Add-ons come with the control plane.
+    // The DNS add-on is installed only if the spec has its own control plane.
     isNeeded =
       !cluster.hosts(with: .controlPlane).isEmpty && dns.type != DNSType.none
       && dns.upstreams.isEmpty && dns.plugins?.firstRange(of: "forward") == nil
@@ -29,7 +29,7 @@ struct ResolverConflicts {
     if let server = host.setup.localResolver {
       return [
         Conflict(
-          // A switch may have a local cache that knows no other server.
+          // This is only a warning on a switch, whose local DNS cache may have no upstream server.
           host.spec.profile(by: host.facts) == .eos ? .doubtful : .fatal,
           "pods cannot use its name server \(server)",
           why: host.facts.hasNameServer == true

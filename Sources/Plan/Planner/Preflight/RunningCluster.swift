@@ -40,7 +40,7 @@ package struct RunningCluster: Sendable, Equatable {
     }
   }
 
-  /// The release that each API server runs, by host name; without any, that of the newest kubelet.
+  /// The release of each API server, by host name; if none is known, that of the newest kubelet.
   package var releases: [String: KubernetesVersion]
   /// The release of the last complete run, if no host has an API server that could report a
   /// release.
@@ -104,7 +104,8 @@ package struct RunningCluster: Sendable, Equatable {
       + nameFaults(cluster, holders: holders) + twinFaults(cluster, new: new)
   }
 
-  /// An older minor does not read what a newer one wrote to etcd.
+  /// Returns errors for a downgrade, because an older minor cannot read what a newer one wrote to
+  /// etcd.
   private func releaseFaults(_ cluster: ClusterSpec) -> [Failure] {
     let wanted = cluster.kubernetes.version
     let restore: String =
@@ -140,8 +141,10 @@ package struct RunningCluster: Sendable, Equatable {
     ]
   }
 
-  /// Certificates and the address of the cluster's DNS follow from the first address of the
-  /// network, even if the new network contains the old one.
+  /// Returns an error if the first address of the service network changes.
+  ///
+  /// Certificates and the cluster's DNS address are derived from it, so this is an error even if
+  /// the new network contains the old one.
   private func serviceFaults(_ cluster: ClusterSpec) -> [Failure] {
     let network = cluster.network
     let why: String
@@ -173,6 +176,8 @@ package struct RunningCluster: Sendable, Equatable {
     }
   }
 
+  /// Returns an error for each new machine that has the name of a Ready node at another address.
+  ///
   /// Two kubelets with one name would both run the pods of that node.
   private func twinFaults(_ cluster: ClusterSpec, new: Set<String>) -> [Failure] {
     (nodes ?? []).filter { $0.isReady && new.contains($0.name) }.compactMap { node in

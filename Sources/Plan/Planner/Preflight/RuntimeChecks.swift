@@ -42,10 +42,11 @@ enum RuntimeChecks {
     ]
   }
 
-  /// Returns an error if the runtime's file system is XFS without file types, which older CentOS 7
-  /// created.
+  /// Returns an error if the runtime's storage is on XFS with `ftype=0`, as older CentOS 7 created
+  /// it.
   ///
-  /// There, overlays show deleted files again, and runtimes reject or corrupt images.
+  /// On such a file system, overlayfs shows deleted files again, and runtimes reject or corrupt
+  /// images.
   private static func storageFaults(of host: HostSpec, facts: HostFacts) -> [Failure] {
     let runtime = host.runtime
     let isCRIO = runtime.engine == .crio

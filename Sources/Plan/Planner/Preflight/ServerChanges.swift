@@ -49,7 +49,9 @@ package struct ServerChanges {
     [defaultNetwork ?? strayAddresses ?? fixedBitmap, strayPorts, otherIssuer].compactMap(\.self)
   }
 
-  /// Unread services do not block the run, because the new range may repair the API.
+  /// A warning if a range shrinks and the API did not list the Services.
+  ///
+  /// This does not block the run, because the new range may be what repairs the API.
   var warnings: [String] {
     guard observedState.services == nil, shrinksRanges else { return [] }
     return [
@@ -76,7 +78,9 @@ package struct ServerChanges {
     }
   }
 
-  /// New services would get addresses that the hosts' rules do not know.
+  /// The error if the spec's service network does not contain the default ServiceCIDR.
+  ///
+  /// New Services would get addresses that the hosts' network rules do not cover.
   private var defaultNetwork: Failure? {
     let first: [CIDR] = observedState.running?.serviceNetworks ?? []
     guard !first.allSatisfy(network.hasServices) else { return nil }

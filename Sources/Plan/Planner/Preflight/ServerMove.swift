@@ -12,7 +12,9 @@ extension ObservedState {
     return cluster.hosts.first { [$0.name, $0.nodeIP.description].contains(address) }
   }
 
-  /// The hosts that lose their API servers, unless kubeconfigs name an address that outlives them.
+  /// The hosts whose API servers are removed, which breaks kubeconfigs that name them.
+  ///
+  /// It is empty if kubeconfigs use an endpoint or a virtual IP instead.
   var endingServers: [String] {
     guard cluster.controlPlane.endpoint == nil, cluster.controlPlane.virtualIP == nil else {
       return []
@@ -21,16 +23,15 @@ extension ObservedState {
       + hosts.map { HostPlan(host: $0.host, changes: $0.changes) }.hosts(where: \.removesAPIServer)
   }
 
-  /// Refuses to stop all API servers that working nodes know before the nodes learn of the new
-  /// servers.
+  /// The errors if working nodes would lose all their API servers before they learn the new ones.
   ///
-  /// If the previous servers do not listen, the nodes have nothing to lose, and the move is a
-  /// repair. One that listens but does not list the nodes may only be busy, so all nodes count as
-  /// Ready.
+  /// If the previous servers do not listen, the nodes are already cut off, and the move is a
+  /// repair. A server that listens but does not list the nodes may only be busy, so all nodes count
+  /// as Ready.
   var serverMoveFaults: [Failure] {
     let previous: [String] = hosts.filter { $0.action(of: APIServer.name) == .remove }.map(\.host)
     guard !previous.isEmpty, restore == nil, let running,
-      // A haproxy that stays learns of the new servers in time.
+      // Nodes that keep their local haproxy are safe, because it gets the new servers in time.
       previous.count == 1 || !cluster.balancesLocally
     else { return [] }
     let staying: [String] = hosts.filter(\.mayRunAPIServer).map(\.host).filter(apiServers.contains)

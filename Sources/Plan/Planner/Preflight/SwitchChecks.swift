@@ -30,7 +30,8 @@ enum SwitchChecks {
   }
 
   static func spaceFault(of host: HostState, on flash: FlashFacts) -> Failure? {
-    // A changed mode takes no space, and neither does a directory that has its data already.
+    // Only missing resources and replaced binaries need space. A mode change or an existing
+    // directory does not.
     let new: [Resource] = host.desired.map(\.resource).filter { (resource: Resource) -> Bool in
       guard let found = host.observed[resource.id], found.exists else { return true }
       guard case .binary(let binary) = resource else { return false }
@@ -60,7 +61,7 @@ enum SwitchChecks {
     )
   }
 
-  /// Returns a warning if a running node gets its first reservation for EOS.
+  /// Returns a warning if memory is reserved for EOS on a running node for the first time.
   private static func memoryWarning(of host: Switch, in observedState: ObservedState) -> String? {
     guard let facts = observedState.facts[host.spec.name],
       let reserved = SwitchLimits.reservation(on: host.spec, facts),
@@ -78,7 +79,8 @@ enum SwitchChecks {
       "\($0.spec.name) will not start Kubernetes after a reload: remove the line `exit` from its "
         + "/mnt/flash/rc.eos, which comes before Kubewright's lines"
     }
-    // The lines follow from the same ports and addresses as the network script and its lists.
+    // The ACL lines depend on the same ports and addresses as the network script and the node
+    // lists, so they are shown only when one of those files changes.
     let changing: [HostSpec] = all.filter { (host: Switch) -> Bool in
       host.state.changes.contains {
         $0.id.kind == File.kind

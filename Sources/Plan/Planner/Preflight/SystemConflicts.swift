@@ -72,7 +72,7 @@ struct SystemConflicts {
   private var proxy: Conflict? {
     guard let exceptions = system.proxyExceptions.map(NoProxy.init) else { return nil }
     let machines = peers.filter { !exceptions.covers(host: $0) }
-    // API servers call webhooks and metrics-server.
+    // API servers also connect to pod and service addresses, for webhooks and metrics-server.
     let networks =
       host.spec.roles.contains(.controlPlane)
       ? (cluster.network.podCIDRs.all + cluster.network.serviceCIDRs.all).filter {
@@ -98,7 +98,8 @@ struct SystemConflicts {
 
   /// The addresses and names of the cluster's hosts to which this host's services connect.
   ///
-  /// A proxy may be the only way to a control plane that somebody else runs.
+  /// An externally managed control plane is not included, because it may be reachable only by
+  /// proxy.
   private var peers: [String] {
     let roles = host.spec.roles
     if roles.contains(.controlPlane) { return cluster.hosts.map(\.nodeIP.description) }
@@ -108,7 +109,9 @@ struct SystemConflicts {
     return members + (asksEndpoint ? [cluster.apiAddress.host] : [])
   }
 
-  /// Returns the host's own subnet for a neighbour, so that the remedy is short and fits later hosts.
+  /// Returns the host's subnet that contains `peer`, or else `peer` itself.
+  ///
+  /// A subnet keeps the suggested NO_PROXY short, and also covers hosts that are added later.
   private func subnet(of peer: String) -> String {
     guard let address = IPAddress(peer) else { return peer }
     return host.facts.subnets?.first { $0.contains(address) }?.description ?? peer
@@ -142,7 +145,7 @@ struct SystemConflicts {
         !system.acceptedSources.contains(where: { $0.includes(pods) })
       else { return nil }
       let blocksPods = host.isWorker && chains.contains("FORWARD")
-      // Rules that Kubewright does not read may open the ports of a new host.
+      // This is only a warning, because rules that Kubewright does not read may open the ports.
       let blocksPorts = host.isNew && chains.contains("INPUT")
       guard blocksPods || blocksPorts else { return nil }
       let rules = ["-s", "-d"].map { "`\(binary) -I FORWARD \($0) \(pods) -j ACCEPT`" }
@@ -160,12 +163,13 @@ struct SystemConflicts {
 
   // MARK: Kernel settings
 
-  /// Files that win over Kubewright's drop-ins at boot, or when somebody loads them again.
+  /// The conflicts with files that override Kubewright's sysctls at boot, or when they are
+  /// reloaded.
   ///
   /// Source: sysctl.d(5); sysctl(8) reads /etc/sysctl.conf last.
   private var laterSysctls: [Conflict] {
     guard host.isWorker else { return [] }
-    // Other limits for watches break nothing.
+    // The `fs.` sysctls are inotify limits, and different values do not break the node.
     let needed = SystemPreparation.sysctls(for: cluster.network).filter { !$0.key.hasPrefix("fs.") }
     return host.setup.settings.compactMap { found in
       guard let wanted = needed.first(where: { $0.key == found.key }), wanted.value != found.value

@@ -72,7 +72,9 @@ private struct TagCheck {
   private var cluster: String { membership.cluster }
   private var key: String { ClusterTag.key(of: cluster) }
 
-  /// The in-tree cloud provider fails if it finds two such tags, whatever their values.
+  /// Returns an error if the instance is tagged for several clusters.
+  ///
+  /// The in-tree cloud provider then fails, whatever the values of the tags are.
   func fault(of host: String, _ id: String, _ tags: [String: String]) -> Failure? {
     let named = ClusterTag.named(in: tags)
     guard isInTree, named.count > 1 else { return nil }
@@ -139,7 +141,10 @@ private struct TagCheck {
       : "load balancers and security groups use it; the node joins without it"
   }
 
-  /// EC2 refuses keys with a slash while the instance's metadata shows tags.
+  /// Returns the commands that add the cluster tag.
+  ///
+  /// They first disable tags in the instance metadata, because EC2 otherwise rejects keys with a
+  /// slash.
   private func create(_ ids: [String]) -> String {
     let hide = ids.filter(showingTags.contains).map {
       ["aws", "ec2", "modify-instance-metadata-options", "--instance-id", $0]

@@ -22,7 +22,8 @@ package enum TrustedAuthority {
 
   /// Returns an error if no host of the cluster trusts the CAs in this state directory.
   ///
-  /// A single host with another file is drift, which `up` repairs. So are CAs that have expired.
+  /// A different CA file on only some hosts is drift, which `up` repairs. It also replaces expired
+  /// CAs.
   static func fault(
     of hosts: [HostState],
     _ manifests: [String: [ManifestEntry]],
@@ -44,7 +45,8 @@ package enum TrustedAuthority {
     for host in hosts where manifests[host.host]?.contains(where: { $0.id == file }) == true {
       // A renewal reads the file only on control planes.
       guard host.desired.contains(where: { $0.resource.id == file }) else { continue }
-      // Contents are read only if they differ.
+      // A file's contents are read only if they differ from the desired ones, so nil is no
+      // conflict.
       guard let present = host.observed[file]?.content else { return nil }
       let wanted = host.desired.lazy.compactMap { item -> [UInt8]? in
         if case .file(let own) = item.resource, own.id == file { return own.bytes }

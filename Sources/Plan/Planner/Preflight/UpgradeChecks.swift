@@ -92,8 +92,11 @@ package enum UpgradeChecks {
     ]
   }
 
-  /// An etcd binary from a directory may be any release, so the upgrade path does not show which
-  /// release members get.
+  /// Returns an error if the members cannot safely change to the etcd binary that the plan
+  /// installs.
+  ///
+  /// Checking the upgrade path is not enough, because a binary from a local directory may be any
+  /// release.
   static func etcdFaults(_ observedState: ObservedState) -> [Failure] {
     let wanted: KubernetesVersion = Etcd.version(for: observedState.cluster)
     let faults: [Failure] = observedState.newEtcd.compactMap { etcd -> Failure? in
@@ -122,7 +125,7 @@ package enum UpgradeChecks {
 
   /// Returns why a release on the upgrade path would not work, before the first upgrade begins.
   static func routeFaults(_ observedState: ObservedState) throws -> [Failure] {
-    // Hosts that lose the role have no kubelet when the next release comes.
+    // All probed hosts count as upgraded: a host that loses the worker role has no kubelet by then.
     var faults =
       observedState.running?.nodesLeftBehind(
         by: observedState.cluster.kubernetes.version.minor,

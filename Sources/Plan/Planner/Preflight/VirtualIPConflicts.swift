@@ -35,7 +35,9 @@ package struct VirtualIPConflicts {
       .map { Self.inUse(address, on: $0.spec.name, why: "this host has it") }
   }
 
-  /// The host to ask whether another machine has the address, with the script; nil if that is known.
+  /// The host and the script that probe whether another machine has the virtual IP.
+  ///
+  /// It is nil if no probe is needed.
   package var question: (host: String, script: String)? {
     guard let address = newAddress, let host = servers.first,
       let interface = try? VirtualIP.interface(for: address, on: host.spec, facts: host.facts)
@@ -65,7 +67,8 @@ package struct VirtualIPConflicts {
     do throws(Failure) {
       _ = try VirtualIP.interface(for: address, on: host.spec, facts: host.facts)
     } catch { return error }
-    // A later change of the user's keepalived must not keep `up` from renewing certificates.
+    // Hosts that already have the virtual IP are not checked, so that a later edit of the user's
+    // own keepalived cannot keep `up` from renewing certificates.
     guard let found = host.facts.keepalived, found.virtualIP != address else { return nil }
     let id = VirtualIP.routerID(of: address)
     let hasAddress = found.addresses.contains(address)
@@ -81,7 +84,10 @@ package struct VirtualIPConflicts {
     )
   }
 
-  /// The endpoint still answers during the plan, and would be gone after the first stage.
+  /// The errors if the endpoint is the virtual IP that this run removes.
+  ///
+  /// A connection test would miss this: the address answers during planning, and is gone after the
+  /// first stage.
   private var endpointFaults: [Failure] {
     guard let address = cluster.controlPlane.endpoint?.address,
       hosts.contains(where: { $0.facts.keepalived?.virtualIP == address })

@@ -29,9 +29,9 @@ struct RebootChoice {
       .filter { takesAll || observedState.facts[$0]?.needsReboot == true }
   }
 
-  /// The hosts that have a service.
+  /// Returns the hosts on which `service` is installed.
   ///
-  /// For those that do not answer, their role counts.
+  /// A host that does not answer is included if it has `role` in the spec.
   func hosts(running service: String, as role: Role) -> [String] {
     let unit = ResourceID(kind: Unit.kind, name: "\(service).service")
     return observedState.cluster.hosts.filter { host in
@@ -44,7 +44,10 @@ struct RebootChoice {
   var nodes: [String] { hosts(running: Kubelet.name, as: .worker) }
   var local: [String] { observedState.cluster.hosts.filter { $0.ssh == nil }.map(\.name) }
 
-  /// An API that lists no nodes may only be busy, so then a repair must name its one host.
+  /// Whether the run must wait for the API, although the API did not list the nodes.
+  ///
+  /// The API may only be busy, so the reboot counts as a repair only if the user names a single
+  /// host.
   var expectsAPI: Bool {
     observedState.nodes == nil && observedState.eks == nil && request.hosts.count != 1
       && observedState.cluster.hosts.count > 1
@@ -58,7 +61,8 @@ struct RebootChoice {
     {
       return ("it is not part of the cluster yet", "run `kubewright up` first")
     }
-    // Without the unit, the host would get no drain, and no wait for the other servers.
+    // If a running service is not in the manifest, the reboot would skip the drain and the wait for
+    // the other servers.
     let installed: [String] = (observedState.manifests[host.name] ?? []).compactMap(\.id.service)
     let lacking: [String] = host.roles.map(\.service).filter { !installed.contains($0) }
     if let previous = facts.listening.first(where: { lacking.contains($0.binary) }) {
@@ -94,7 +98,7 @@ struct RebootChoice {
     return faults + releaseFaults + imageFaults + [outageFault].compactMap(\.self)
   }
 
-  /// The hosts to update whose repository never changes, because it is that of one release.
+  /// The Amazon Linux hosts to update whose package repository is locked to one release.
   ///
   /// Source: Amazon Linux 2023 user guide, "Deterministic upgrades through versioned repositories".
   private var locked: [String] {
@@ -104,7 +108,9 @@ struct RebootChoice {
     }
   }
 
-  /// An interrupted run may finish, because it has cordoned nodes.
+  /// The errors for Amazon Linux hosts that would get no updates.
+  ///
+  /// An interrupted run is allowed to finish, because it has left nodes cordoned.
   private var releaseFaults: [Failure] {
     guard record == nil else { return [] }
     return locked.filter { observedState.facts[$0]?.system?.dnfRelease == nil }.map { name in
@@ -119,10 +125,12 @@ struct RebootChoice {
     }
   }
 
-  /// The package manager would fail only after the drain.
+  /// The errors for hosts that cannot be updated because /usr is read-only.
+  ///
+  /// Without this check, the package manager would fail only after the node is drained.
   private var imageFaults: [Failure] {
     hosts.compactMap { name -> Failure? in
-      // On Debian, settings of apt can make /usr writable while it works.
+      // apt is exempt, because it can be configured to remount /usr writable during an update.
       guard request.updates, let facts = observedState.facts[name],
         let manager = facts.packageManager,
         manager != .apt, facts.readOnlyFolders?.contains("/usr") == true

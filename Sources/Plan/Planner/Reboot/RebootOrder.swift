@@ -28,7 +28,8 @@ struct RebootOrder {
 
   @StepList var steps: [Step] {
     let batches = batches
-    // An unfinished run ends even if none of its hosts is left, or it would hold up all later ones.
+    // The record of an unfinished run is cleared even if none of its hosts is left. Otherwise it
+    // would block all later runs.
     if !hosts.isEmpty || observedState.rebootRecord != nil {
       Step.Action.recordReboots(request, pending: hosts)
       if hosts.isEmpty || !hosts.allSatisfy(repairs) {
@@ -93,7 +94,7 @@ struct RebootOrder {
     }
   }
 
-  /// Returns the choice of drains when the hosts `earlier` are back.
+  /// Returns the drain decisions, assuming that the hosts in `earlier` are back from their reboots.
   private func drains(after earlier: [String]) -> DrainChoice {
     var drains = DrainChoice(observedState)
     drains.expectUncordoned(observedState.leftDrained.filter { !hosts.contains($0) })
@@ -131,8 +132,9 @@ struct RebootOrder {
         && observedState.facts[$0]?.packageManager != nil
     }
     let returning = batch.filter(nodes.contains)
-    // Workloads may need the very node that is broken, or that an interrupted run has drained.
-    // Among several hosts, a broken host may have recovered before its turn.
+    // A repair skips the `upgrade.between` checks, because workloads may need the very node that is
+    // broken, or that an interrupted run has drained. A broken host counts only if it is the only
+    // one to reboot: among several, it may have recovered before its turn.
     let isRepair =
       hosts.count == 1 && hosts.allSatisfy(repairs) || repairsRegression
       || batch.contains(where: hasBegun)
@@ -144,7 +146,7 @@ struct RebootOrder {
     on(returning, .noteHealth)
     on(batch, .noteBaseline(.reboot))
     on(updated, .updatePackages)
-    // Drains and updates take long.
+    // Check the other servers again, because drains and updates take a long time.
     if !drained.isEmpty || !updated.isEmpty { awaitOthers(due) }
     on(due, .reboot(isIfNeeded: request.isIfNeeded && request.updates))
     on(batch.filter(members.contains), .wait(.etcdHealthy))

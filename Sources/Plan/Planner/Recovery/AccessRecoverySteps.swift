@@ -70,7 +70,8 @@ package struct AccessRecoverySteps {
       change([member], in: .etcd, until: memberWorks([member.host]))
     }
     if needsBroken {
-      // Members with expired certificates find each other only with new ones.
+      // These members restart together: with expired certificates, they can connect to each other
+      // only once they have new ones.
       let members: [HostPlan] = plans(.etcd).filter { broken.contains($0.host) }
       change(members, in: .etcd, until: memberWorks(members.map(\.host)))
     }
@@ -79,7 +80,9 @@ package struct AccessRecoverySteps {
     }
   }
 
-  /// No member is healthy while etcd has an alarm, which only `up` can end.
+  /// Waits until the members on `hosts` are healthy, or only have a leader if etcd has an alarm.
+  ///
+  /// No member is healthy during an alarm, which only `up` can clear.
   @StepList private func memberWorks(_ hosts: [String]) -> [Step] {
     if etcd.isFull || etcd.isCorrupt { hosts.map { EtcdStep(.awaitLeader, [$0]) } }
     if !etcd.isFull, !etcd.isCorrupt { on(hosts, .wait(.etcdHealthy)) }

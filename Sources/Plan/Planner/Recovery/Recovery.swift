@@ -52,9 +52,11 @@ enum Recovery {
         ] : [])
   }
 
-  /// Refuses an endpoint at which working nodes would reject the certificate of a lost CA.
+  /// Returns an error if the endpoint's name is missing from an API server certificate of a lost
+  /// CA.
   ///
-  /// A server that listens but does not list the nodes may only be busy, so all count as Ready.
+  /// Working nodes would reject that certificate. A server that listens but does not list the nodes
+  /// may only be busy, so all nodes then count as Ready.
   static func endpointFaults(_ observedState: ObservedState) -> [Failure] {
     let users: Set<String> = Set(observedState.workers).subtracting(observedState.apiServers)
     let listed: [String]? = observedState.running?.nodes?.filter(\.isReady).map(\.name)
@@ -85,7 +87,8 @@ enum Recovery {
     ]
   }
 
-  /// Checks that the plan changes only credentials: the spec that has survived may be an old one.
+  /// Checks that the plan changes only credentials, because the user's copy of the spec may be
+  /// outdated.
   static func requireOnlyCredentials(_ observedState: ObservedState, _ plan: ClusterPlan) throws {
     var others: [String] = plan.stages.flatMap(\.objects)
       .filter { $0.action != .update || !objects.contains($0.name) }
@@ -110,9 +113,10 @@ enum Recovery {
     )
   }
 
-  /// Returns `steps` without the waits that cannot end.
+  /// Returns `steps` without the waits that could never succeed during a recovery.
   ///
-  /// Pods may need their restart first. Members must restart for a new CA, even if etcd then pauses.
+  /// Rollouts are not awaited, because pods may first need a restart. Quorum is not awaited if a
+  /// restart is bound to lose it, because members must restart to load a new CA.
   static func withoutEndlessWaits(_ steps: [Step], _ observedState: ObservedState) -> [Step] {
     let members: [String] = observedState.names(with: .etcd)
     let pauses: Bool = observedState.outage.quorumFault(to: "restart etcd", members: members) != nil

@@ -25,7 +25,7 @@ package struct DataReport: Sendable, Equatable {
   /// It needs no clock, and each validation of the same data finds the same value, unlike etcd's
   /// own revision.
   package private(set) var revision: Int?
-  /// The release of the newest kubelet: etcd does not have that of the API servers.
+  /// The release of the newest kubelet, because etcd does not store the release of the API servers.
   private(set) var release: KubernetesVersion?
   private(set) var podSubnets: [String: PerFamily<CIDR>] = [:]
   private(set) var apiService: IPAddress?

@@ -25,7 +25,9 @@ extension Planner {
     return plan
   }
 
-  /// A restore keeps no node cordoned, because the restored cluster may need each one.
+  /// Returns a warning for each worker that failed a health check and becomes schedulable again.
+  ///
+  /// A restore keeps no node cordoned, because the restored cluster may need all of them.
   private static func regressedNodes(_ observedState: ObservedState) -> [String] {
     observedState.workers.filter { !observedState.isNew($0) }.compactMap { host in
       observedState.baselines[host]?.harms.map {
@@ -36,7 +38,10 @@ extension Planner {
     }
   }
 
-  /// `up` refuses an outdated state directory, but an old backup may be all that is left.
+  /// Returns a loss for each key or CA that the hosts have, but the state directory lacks.
+  ///
+  /// `up` refuses such an outdated directory. A restore accepts it, because an old backup may be
+  /// all that is left.
   private static func newerKeys(_ observedState: ObservedState) -> [Loss] {
     guard let keys = observedState.keys else { return [] }
     let cluster = observedState.cluster
@@ -78,7 +83,9 @@ extension ObservedState {
     return kept.with(moves)
   }
 
-  /// No node can be drained during a restore, and the pods in the data are outdated.
+  /// The observed state with drains disabled.
+  ///
+  /// Kubelets are stopped during a restore, and the pods in the restored data are outdated.
   var withKubeletsStopped: Self {
     var stopped: Moves = moves ?? Moves()
     stopped.blocker = .restore
@@ -87,8 +94,9 @@ extension ObservedState {
 
   /// Moves the nodes whose kubelets are stopped into one batch, right after the control plane.
   ///
-  /// Controllers soon take the pods of a silent node out of their services, and then evict them.
-  /// Objects come later, because their webhooks may need a kubelet.
+  /// This is urgent: controllers soon remove the pods of an unresponsive node from their Services,
+  /// and then evict them. API objects come later, because their webhooks may need a running
+  /// kubelet.
   func resumingNodes(in stages: [PlannedStage]) -> [PlannedStage] {
     guard let index = stages.firstIndex(where: { $0.stage == .workers }) else { return stages }
     let nodes = Set(hosts.filter { $0.observed[Planner.kubeletUnit]?.exists == true }.map(\.host))
@@ -103,7 +111,8 @@ extension ObservedState {
     return order.filter { $0.changeCount > 0 }
   }
 
-  /// Static pods would keep running after the kubelet has stopped.
+  /// The errors for hosts with static pods, which would keep running after a restore stops the
+  /// kubelet.
   var staticPodFaults: [Failure] {
     hosts.filter { $0.changes.contains { $0.id.kind == StaticPod.kind } }.map {
       Failure(
@@ -129,8 +138,10 @@ extension HostState {
     }
   }
 
-  /// Only the load balancer of a previous worker is removed, because it holds the API server's
-  /// port.
+  /// The state without its removals.
+  ///
+  /// The local load balancer of a previous worker is still removed, because it holds the API
+  /// server's port.
   var withoutRemovals: HostState {
     let balancer = ResourceID(kind: Unit.kind, name: LocalLoadBalancer.unit)
     var state: HostState = self

@@ -57,9 +57,11 @@ package struct RestoreOrder {
     ["/etc/etcd/", "/etc/kubernetes/"].contains { path.contains($0) }
   }
 
-  /// The units that reload for such files; they wait for the plan after the switch.
+  /// The units that reload on changes in /etc/etcd or /etc/kubernetes, and so wait for the next
+  /// plan.
   ///
-  /// Before it, they would read the previous files, and get the configuration hash of the new ones.
+  /// Before `switching`, they would read the old files, but record the configuration hash of the
+  /// new ones.
   private var lateUnits: Set<ResourceID> {
     var units: Set<ResourceID> = []
     for case .unit(let unit) in observedState.hosts.flatMap(\.desired).map(\.resource)
@@ -87,7 +89,8 @@ package struct RestoreOrder {
   @StepList package var switching: [Step] {
     let files: [HostPlan] = plans(.prepare, on: servers) { $0.filter(Self.needsStop) }
     let member: [HostPlan] = plans(.etcd, on: [record.seed]) { $0 }
-    // Controllers would treat all nodes as lost while their kubelets are stopped.
+    // Apply only the changes up to the API server's unit. The controllers must not start yet: they
+    // would treat all nodes as lost while the kubelets are stopped.
     let server: [HostPlan] = plans(.controlPlane, on: apiServer) { changes in
       Array(changes.reversed().drop { $0.id != HostState.apiServerUnit }.reversed())
     }

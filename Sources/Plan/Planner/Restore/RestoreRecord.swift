@@ -23,14 +23,16 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   package let source: RestoreSource
   /// The host of the first member.
   package let seed: String
-  /// Names the directories with the previous data; all attempts during one stop share it.
+  /// The timestamp in the names of the directories with the previous data.
+  ///
+  /// All attempts share it for as long as the cluster stays stopped.
   package let stamp: String
   let token: String
   /// The record of the new etcd cluster.
   package let etcd: EtcdRecord
-  /// The record from before the stop.
+  /// The etcd record from before the restore stopped the cluster.
   package let former: EtcdRecord
-  /// Whether the API answered then.
+  /// Whether the API answered before the restore stopped the cluster.
   package var hadAPI: Bool
   /// Distinguishes snapshots at the same path; earlier Kubewright versions did not record it.
   package var snapshotRevision: Int?
@@ -54,7 +56,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     let stopped: Self? = observedState.restore.flatMap {
       $0.phase == .stopped && !clusters.identity.replaced.contains($0.id) ? $0 : nil
     }
-    // Each restore makes a cluster with another ID, also within one second.
+    // The count gives each restore a different etcd cluster ID, even within the same second.
     var token: String = "\(observedState.cluster.name)-\(now.basic)-\(clusters.all.count)"
     if mayContinue, let stopped, stopped.source.isSame(as: source), stopped.id == id(stopped.token)
     {
@@ -96,7 +98,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
 
   /// Returns an error if `data` from `other` would repeat this restore by mistake.
   ///
-  /// A member's data has all writes, so its repeat loses none.
+  /// Restoring from a member again is allowed, because its data includes all writes since.
   package func refusalToRepeat(from other: RestoreSource, with data: DataReport) -> Failure? {
     guard phase != .stopped, !source.isMember, source.isSame(as: other),
       snapshotRevision == nil || snapshotRevision == data.revision

@@ -7,10 +7,10 @@ package enum RestoreStep: Sendable, Equatable {
   case announce(String)
   /// `arguments` are by host name.
   case run(EtcdRestore.Work, EtcdRestore, arguments: [String: [String]] = [:])
-  /// Writes both records at once.
+  /// Writes the restore record and the etcd record to the state directory together.
   case record(RestoreRecord?, EtcdRecord)
 
-  /// nil for bookkeeping.
+  /// The step's text in a plan; nil for bookkeeping steps.
   var words: String? {
     switch self {
     case .run(.stop, _, _): "stop kubelets, proxies and controllers"

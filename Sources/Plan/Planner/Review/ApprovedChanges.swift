@@ -35,12 +35,13 @@ package struct ApprovedChanges: Sendable, Equatable {
   /// The run has applied the plans `earlier`.
   package func news(in plan: ClusterPlan, after earlier: [ClusterPlan] = []) -> [String] {
     let all: [String: Effect] = Dictionary(plan.effects.map { ($0.name, $0) }) { $1 }
-    // Once a host has left, an interrupted run is at the plan that would have followed.
+    // If an approved host removal is already done, the interrupted run had reached its follow-up
+    // plan, so the effects announced for that plan are approved.
     let hasLeft: Bool =
       interruptedWithout != nil
       && items.keys.contains { $0.hasPrefix(Effect.hostPrefix) && all[$0] == nil }
     let announced = (earlier.last?.next ?? (hasLeft ? .afterDepartures : .done)).announced
-    // No plan has shown the changes that were left out.
+    // Changes on hosts that were skipped need consent anyway, because no plan has shown them.
     let unseen = earlier.last.map { Set($0.unseenHosts) } ?? interruptedWithout ?? []
     let effects = all.values.filter { effect in
       !blanket.contains(effect.kind)
@@ -53,15 +54,19 @@ package struct ApprovedChanges: Sendable, Equatable {
   /// The remaining half of each action that can be interrupted halfway.
   private static let secondHalves = ["drain": "uncordon", "run or replace": "create"]
 
-  /// Only the first plan of a run `isExact`: the others were predicted before their starting point
-  /// existed.
+  /// Returns a line that describes how `effect` differs from the approved one; nil if it is
+  /// approved.
+  ///
+  /// Contents are compared only if `isExact`, which holds for the first plan of a run. Later plans
+  /// were only predicted when the user confirmed them.
   private func difference(of effect: Effect, isExact: Bool) -> String? {
     let name = effect.name
     let now = effect.item
     guard let agreed = items[name] else { return "new: \(name)  \(now.text)" }
     let changed = "changed: \(name)  \(agreed.text)  =>  \(now.text)"
     if Self.secondHalves[agreed.action] == now.action { return nil }
-    // While no API server answers, a plan creates all of Kubewright's own objects.
+    // `create` and `update` are equivalent in a predicted plan, and for Kubewright's own objects,
+    // which a plan lists as new whenever no API server answers.
     let isForeseen: Bool = !isExact || effect.kind == .upkeep && effect.host == nil
     if isForeseen, Set([agreed.action, now.action]) == ["create", "update"] { return nil }
     guard agreed.action == now.action else { return changed }

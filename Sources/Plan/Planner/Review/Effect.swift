@@ -63,16 +63,18 @@ extension ClusterPlan {
       effects += then.of(.evictsPods, on: upgrade.drained)
       effects += upgrade.staying.flatMap { then.of(.leavesPods($0.value), on: [$0.key]) }
     }
-    // The warning includes a time, so a saved plan is not valid again after a newer spec was
-    // applied.
+    // The warning includes a time, so a saved plan that approved one rollback cannot approve a
+    // later one.
     if let rollback { effects.append(Effect(.workload, "go back", rollback)) }
     effects += newHostKeys.map { Effect(.upkeep, "trust", "host key \($0.value) of \($0.key)") }
     effects += leaving.map { Effect(.disruption, "remove", Effect.hostPrefix + $0.host) }
-    // Each member's removal is an effect already, and their number rises while one is replaced.
+    // `fewerMembers` is omitted: each member's removal is already an effect, and the member count
+    // rises temporarily while one is replaced.
     effects += losses.filter { $0.kind != .fewerMembers }.map {
       Effect(.consequence, $0.verb, "data of \($0.name)")
     }
-    // The rest of the line may count days.
+    // Only the text before the colon is used, because the rest may have a number of days that
+    // changes.
     return effects
       + credentials.map { Effect(.upkeep, "issue", "credential \($0.prefix { $0 != ":" })") }
   }

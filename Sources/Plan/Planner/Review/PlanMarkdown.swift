@@ -65,14 +65,17 @@ package enum PlanMarkdown {
   private static func marked(_ line: Substring) -> String {
     let indent = line.prefix { $0 == " " }
     let rest = line.dropFirst(indent.count)
-    // Diffs have their signs in this column. Any later dash is that of a list in YAML.
+    // Diff signs are indented by at most 8 columns. A dash further right starts a YAML list item.
     guard indent.count <= 8, let sign = rest.first, "+-!".contains(sign) else {
       return String(line)
     }
     return "\(sign)\(indent)\(rest.dropFirst())"
   }
 
-  /// The fence is longer than any in the text, so text from hosts and users stays text.
+  /// Returns `text` as a Markdown code block.
+  ///
+  /// The fence is longer than any run of backticks inside, so text from hosts and users cannot end
+  /// it.
   private static func fenced(_ text: String, as language: String) -> String {
     let longest = text.utf8.split { $0 != UInt8(ascii: "`") }.map(\.count).max() ?? 0
     let fence = String(repeating: "`", count: max(3, longest + 1))

@@ -27,8 +27,9 @@ package struct ReplacedSpec: Sendable, Equatable, Codable {
 
   /// Returns a warning if this spec, for which `plan` was made, is older than the one applied last.
   ///
-  /// An old spec with edits of its own shows only by the hosts that it lacks. A spec that `isCurrent`
-  /// has all other settings of the spec that was applied last, so the hosts are no sign of its age.
+  /// An old spec that was edited since can be recognized only by its set of hosts. That test is
+  /// skipped with `isCurrent`, which means that all other settings match the spec that was applied
+  /// last.
   package func warning(of plan: ClusterPlan, in history: [Self], isCurrent: Bool = false) -> String?
   {
     guard !plan.isEmpty else { return nil }

@@ -34,7 +34,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   package let spec: Digest
   /// nil if the spec names no files, and in format 1.
   package let files: KeyedDigest?
-  /// The files that were applied last when it was saved.
+  /// The digest of the files that had been applied last when this plan was saved.
   package var formerFiles: KeyedDigest?
   /// The hosts that `--rebuild` has named; nil if there are none.
   package let rebuiltHosts: [String]?
@@ -61,7 +61,9 @@ package struct SavedPlan: Sendable, Equatable, Codable {
     }
   }
 
-  /// Format 1 lists no commands and no losses.
+  /// The changes that this plan approves.
+  ///
+  /// Format 1 lists no commands and no losses, so it approves all of them.
   package var agreement: ApprovedChanges {
     let items: [String: Effect.Item] = items.mapValues(Self.withoutCheckoutPath)
     guard format < 2 else { return ApprovedChanges(items: items) }
@@ -75,7 +77,9 @@ package struct SavedPlan: Sendable, Equatable, Codable {
     return continued
   }
 
-  /// Earlier versions named a local chart by its absolute path; `files` covers the chart's content.
+  /// Drops the summary of an item that names a local chart by its absolute path.
+  ///
+  /// Earlier Kubewright versions saved such paths. `files` still covers the chart's content.
   private static func withoutCheckoutPath(_ item: Effect.Item) -> Effect.Item {
     guard ["install /", "upgrade to /"].contains(where: (item.summary ?? "").hasPrefix) else {
       return item
@@ -83,9 +87,9 @@ package struct SavedPlan: Sendable, Equatable, Codable {
     return Effect.Item(action: item.action)
   }
 
-  /// Format 1 names a file's contents twice: in `diff`, and at the start of `summary`.
+  /// Converts an item of format 1, which has content digests both in `diff` and in `summary`.
   ///
-  /// A secret file has no `diff`, so it stays as it is, and needs another review.
+  /// The item of a secret file has no `diff`, so it is not converted, and needs another review.
   private static func converted(_ item: Effect.Item) -> Effect.Item {
     guard item.diff != nil else { return item }
     var item = item

@@ -14,7 +14,7 @@ package struct BatchPosition: Sendable, CustomStringConvertible {
     return "\(HostLines.names(hosts)) (\(done + 1)\(last) of \(total))"
   }
 
-  /// Returns the turns by the index of their first step; a stage with one batch has none.
+  /// Returns the batch positions by the index of their first step; a stage with one batch has none.
   package static func all(in steps: [Step]) -> [Int: Self] {
     var turns: [Int: Self] = [:]
     for indices in Dictionary(grouping: steps.indices, by: { steps[$0].stage }).values {

@@ -31,7 +31,8 @@ extension ObservedState {
     let hosts = batch.hosts { $0.restartsServices || !$0.disruptions.isEmpty }
     let broken = (running?.nodes ?? []).filter { !$0.isReady }.map(\.name)
     let begun = stage == .workers ? changedWorkers : []
-    // Nodes that leave are all cordoned before the first one is drained.
+    // Leaving nodes are all cordoned before the first drain, so their cordon does not indicate a
+    // repair.
     let drained = Set(leftDrained).subtracting(batch.hosts(where: \.removesKubelet))
     let isRepair = !drained.union(broken + begun + rebuiltHosts).isDisjoint(with: hosts)
     return isRepair ? [] : cluster.upgrade.between.steps(before: hosts)

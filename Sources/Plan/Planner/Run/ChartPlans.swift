@@ -5,7 +5,10 @@ import Resources
 import Spec
 import Values
 
-/// Templates read the cluster, and no step renders them again, so charts may need several plans.
+/// Decides whether charts need another plan.
+///
+/// Chart templates can query the cluster, and are rendered only during planning. Applying one plan
+/// may therefore change their output.
 extension ClusterPlan {
   private var addons: [ObjectChange] { stages.filter { $0.stage == .addons }.flatMap(\.objects) }
   var postponed: [ObjectChange] { addons.filter { $0.turn == .nextPlan } }
@@ -28,8 +31,10 @@ extension ClusterPlan {
     return isNew ? .afterCreation : .charts
   }
 
-  /// One more rendering is enough, because a template that uses the current time differs every
-  /// time.
+  /// Whether this plan changes something that chart templates may query.
+  ///
+  /// Each such change causes only one more rendering. Repeating until the output is stable would
+  /// never end for a template that uses the current time.
   private func changesWhatTemplatesSee(after earlier: [ClusterPlan]) -> Bool {
     let done = Set(earlier.flatMap(\.releases).map(\.name))
     if releases.contains(where: { $0.action == .create && !done.contains($0.name) }) { return true }

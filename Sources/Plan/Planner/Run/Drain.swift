@@ -42,9 +42,9 @@ package struct Drain: Sendable, Equatable {
     return node.kubelet?.minor != minor
   }
 
-  /// Whether a node outside this drain works, and has no taint that `node` lacks.
+  /// Whether a node outside this drain is available, and has no taint that `node` lacks.
   ///
-  /// A reset ends the pods in any case, so any node qualifies.
+  /// Taints are ignored for a reset, which stops the pods in any case.
   package func hasTaker(for node: RunningCluster.Node, among all: [RunningCluster.Node]) -> Bool {
     all.contains {
       $0.isReady && $0.isSchedulable && nodes[$0.name] == nil && !leaving.contains($0.name)
@@ -59,7 +59,7 @@ extension [Step] {
     flatMap { if case .drain = $0.action { $0.hosts } else { [String]() } }
   }
 
-  /// Why the pods of other hosts stay, by host name.
+  /// The reason why each undrained host is not drained, by host name.
   var staying: [String: Drain.Blocker] {
     reduce(into: [:]) { found, step in
       guard case .podsStay(let blocker) = step.action else { return }

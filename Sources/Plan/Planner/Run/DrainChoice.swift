@@ -5,8 +5,8 @@ import Spec
 
 /// Decides whether nodes are drained or keep their pods, for `up`, reboots and removals.
 ///
-/// It relies on a node only if the node works now, or if an earlier step attends to it. So if a
-/// drain fails because no node can take its pods, the next plan says that they stay.
+/// A node counts as a destination for pods only if it works now, or if an earlier step makes it
+/// available. So if a drain fails for lack of a destination, the next plan says that the pods stay.
 struct DrainChoice {
   /// A node whose pods a step is about to disrupt.
   struct Requirement {

@@ -82,7 +82,7 @@ package struct Drains {
 
   /// Returns the steps before and after a batch of `stages` changes.
   ///
-  /// The steps `between` come before the drain, when no node of an earlier one is cordoned.
+  /// The steps in `between` run before the drain, once the nodes of earlier drains are uncordoned.
   func steps(for batch: [HostPlan], in stages: [PlannedStage], between: [Step]) -> (
     before: [Step], after: [Step]
   ) {
@@ -107,7 +107,7 @@ package struct Drains {
     return (before, on(hosts.filter { !leaving.contains($0) }, .uncordon))
   }
 
-  /// Waits until the nodes that stay can take the pods of those that leave, which get no new ones.
+  /// Waits until the remaining nodes can take pods, and cordons all nodes that leave.
   @StepList private var successors: [Step] {
     Step.Action.patchNodes
     // Without a pod network the nodes are not Ready yet.
@@ -147,9 +147,10 @@ extension ObservedState {
   /// Whether pods can work now; after a CA has expired or a restore, later steps repair them.
   var awaitsWorkloads: Bool { drainBlocker != .restore && !hasExpiredCA }
 
-  /// Counts ready pods before `drains`, and waits for those of the `leaving` hosts.
+  /// Counts ready pods before `drains`, and waits for the pods moved off the `leaving` hosts.
   ///
-  /// The pods of other hosts may need their own node, so `podsReady` follows the uncordon.
+  /// Pods of other hosts may be able to run only on their original node, so the wait for them,
+  /// `podsReady`, comes after the uncordon.
   @StepList func countingReplicas(around drains: [Step], leaving: [String]) -> [Step] {
     let hosts: [String] = awaitsWorkloads ? drains.drained : []
     on(hosts, .noteReplicas(isRepair: repairs(hosts) || hosts.contains(where: isHeld)))

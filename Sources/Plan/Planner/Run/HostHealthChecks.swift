@@ -6,11 +6,10 @@ import Resources
 import Spec
 import Values
 
-/// Adds health checks around batches, so that the next host changes only if this host has no
-/// regression.
+/// Adds health checks around batches, so that a rollout stops at the first host with a regression.
 ///
-/// A host gets its baseline before its first restart. Between two stages its services may not fit
-/// together, so a server is compared only when it has all its changes.
+/// A host's baseline is recorded before its first restart. A server is compared with its baseline
+/// only after all its changes, because its services may be incompatible between two stages.
 struct HostHealthChecks {
   private struct Batch: Hashable {
     let stage: Stage
@@ -20,8 +19,9 @@ struct HostHealthChecks {
   private var earlier: [Batch: [Step]] = [:]
   private var notes: [Batch: [Step]] = [:]
   private var waits: [Batch: [Step]] = [:]
-  /// The checks of the hosts that no batch has checked; charts and nodes' objects may repair them
-  /// first.
+  /// The checks of the hosts that no batch has checked.
+  ///
+  /// They run last, because changes to charts and Node objects may repair these hosts.
   private(set) var last: [Step] = []
 
   /// Creates no health checks: nothing may hold up a restore, a recovery or a renewal.
@@ -50,7 +50,9 @@ struct HostHealthChecks {
     )
     let change: Baseline.Change = observedState.changesMinor ? .upgrade : .spec
     var open: [String] = observedState.uncomparedHosts
-    // A host's own changes may repair it, but only a restore would undo an upgrade.
+    // Hosts left unchecked by an earlier run are checked first, unless this run changes them, which
+    // may repair them. Before a new upgrade they are checked anyway, because only a restore can
+    // undo it.
     var first: [String] = open.filter {
       lastTurn[$0] == nil || change == .upgrade && observedState.baselines[$0]?.change != .upgrade
     }
@@ -115,7 +117,7 @@ struct HostHealthChecks {
     return stages
   }
 
-  /// Compares hosts with their baselines, and ends the drains that earlier runs have left there.
+  /// Compares hosts with their baselines, and uncordons those that earlier runs have left drained.
   static func compare(_ hosts: [String], in observedState: ObservedState) -> [Step] {
     on(hosts, .wait(.noWorse))
       + on(observedState.leftDrained.filter(hosts.contains), .uncordon)
@@ -168,7 +170,8 @@ extension ObservedState {
   fileprivate func alteredSystems(in stages: [PlannedStage]) -> Set<String> {
     let specs: [String: HostSpec] = Dictionary(cluster.hosts.map { ($0.name, $0) }) { $1 }
     let plans: [HostPlan] = stages.first { $0.stage == .prepare }?.hosts ?? []
-    // Rules name the servers' addresses and ports, and fit only when the servers have changed too.
+    // Firewall rules contain the servers' addresses and ports. If the servers change too, the rules
+    // match only afterwards, so they cannot be checked host by host.
     let keepsServers: Bool = !stages.contains { [.etcd, .controlPlane].contains($0.stage) }
     let rules: ResourceID = ResourceID(kind: File.kind, name: PodRoutes.scriptPath)
     return Set(

@@ -27,7 +27,8 @@ extension Step.Action {
   package var impact: Impact {
     switch self {
     case .record(.unchanged), .noteHealth, .awaitWorkloads, .postpone: .reads
-    // The first wait may restart a server, and the second starts pods.
+    // These waits have side effects: `newCertificate` may restart a server, and `servicesWork`
+    // starts pods.
     case .wait(.newCertificate), .wait(.servicesWork): .listed
     case .wait: .reads
     case .begin, .record, .recordReboots, .noteReplicas, .noteBaseline, .identify, .sendBinaries,

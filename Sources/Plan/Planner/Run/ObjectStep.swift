@@ -5,8 +5,7 @@
 /// Releases are named `NAMESPACE/NAME`.
 package enum ObjectStep: Sendable, Equatable {
   case apply([ObjectChange])
-  /// Marks the release as pending until `recordRelease`, even if its previous values return to the
-  /// spec.
+  /// Marks the release as pending until `recordRelease`, even if the spec is reverted in between.
   case beginRelease(String)
   /// Runs the hooks of one event, and then deletes the temporary ones.
   case runHooks([ObjectChange])

@@ -70,6 +70,6 @@ package struct Outage: Sendable {
 }
 
 extension Failure {
-  /// Whether a host gave no answer, in contrast to a bad one.
+  /// Whether the host was unreachable or timed out, as opposed to returning an error.
   package var isSilence: Bool { kind == .unreachable || kind == .deadline }
 }

@@ -19,7 +19,8 @@ extension Planner {
     if isRestored { observedState = observedState.withKubeletsStopped }
     if intent == .startRestored { observedState = observedState.postponingRemovals() }
     var plan = differences(observedState, for: intent)
-    // After a CA has expired, pods may work only when they have restarted.
+    // Health checks are skipped after a CA has expired, because pods may not work until they
+    // restart.
     let hasHealthChecks: Bool = intent == .up && !observedState.hasExpiredCA
     if hasHealthChecks { plan.stages = HostHealthChecks.rolling(plan.stages, observedState) }
     var order = RunOrder(observedState, plan.stages, isRestored: isRestored, after: earlier.last)
@@ -104,7 +105,8 @@ extension Planner {
         objects: observedState.objects,
         // etcd allows one learner at a time.
         joining: (etcd?.learners ?? []) + (etcd?.joining ?? []),
-        // A member that was alone rejects the new members until it has restarted.
+        // If members connect from addresses other than their own, a single existing member rejects
+        // them until it has restarted with the setting that allows this.
         joinLast: observedState.hasHiddenMember && etcd?.present.count == 1,
         unhealthy: etcd?.unhealthy ?? [],
         leader: etcd?.leader,
@@ -114,7 +116,7 @@ extension Planner {
         notReady: Set((observedState.running?.nodes ?? []).filter { !$0.isReady }.map(\.name))
       )
     )
-    // Hosts keep a service as long as the workload that replaces it may be left out.
+    // A host service such as kube-proxy is not removed if its replacement workload may be skipped.
     let lacksCharts: Bool = observedState.comparison?.scope == .infrastructure && intent != .rotate
     if lacksCharts || !observedState.skippedObjects.isEmpty, plan.stages.last?.stage == .addons {
       plan.stages[plan.stages.count - 1].batches = []
@@ -151,13 +153,14 @@ extension Planner {
     _ plan: ClusterPlan,
     _ observedState: ObservedState
   ) -> ClusterPlan.Next {
-    // A worker's previous tunnel listens until a reboot.
+    // UDP ports of workers are ignored, because a previous tunnel keeps listening until a reboot.
     let closesPort: Bool = observedState.cluster.hosts.contains { host in
       observedState.cluster.closingPorts(of: host, observedState.facts[host.name]).contains {
         !$0.isUDP || !host.roles.contains(.worker)
       }
     }
-    // Firewalls and keepalived still count a host that stops being a server during the plan.
+    // This plan's firewall rules and keepalived settings still include hosts that lose a server
+    // role, so another plan must remove them.
     let leavesPortsOpen =
       (observedState.facts.values.contains(where: \.hasFirewall)
         || observedState.cluster.controlPlane.virtualIP != nil || observedState.cluster.closesPorts)

@@ -21,18 +21,20 @@ package struct PreflightCheck: Sendable {
   }
 
   private static let changing = Set(Intent.allCases).subtracting([.reset, .reboot, .backUp, .renew])
-  /// A restore brings the credentials of its data; its plan lists those that the hosts lose.
+  /// The intents that require the state directory to match the running cluster.
+  ///
+  /// A restore is exempt: it installs the credentials that belong to its data, and its plan lists
+  /// those that the hosts lose.
   private static let unrestored = changing.subtracting([.restore, .startRestored])
 
   static let all: [Self] = [
-    // A restore must stay possible if etcd has lost its quorum too.
+    // An unfinished recovery does not block a restore, which is needed if etcd has lost quorum too.
     Self(.answers, [.up, .renew, .reboot, .admit]) {
       list($0.recovery == .lockedOut ? Recovery.unfinished : nil)
     },
     Self(.answers, [.rotate]) { list($0.recovery == nil ? nil : Recovery.unfinished) },
     Self(.answers, changing.union([.renew]), KeyChecks.missingKeys),
-    // Without the credentials, a host could not leave etcd and the API, which the other hosts keep
-    // using.
+    // Resetting only some hosts needs the credentials, to remove them from etcd and the API.
     Self(.answers, [.reset]) {
       $0.facts.count < $0.cluster.hosts.count ? KeyChecks.missingKeys($0) : []
     },
@@ -49,8 +51,8 @@ package struct PreflightCheck: Sendable {
     Self(eachHost: FilterChecks.filterFaults),
     Self(eachHost: { list(LocalLoadBalancer.fault(of: $0, in: $1, facts: $2)) }),
     Self(unrestored, eachHost: { list(MachineChecks.spaceFault(of: $0, facts: $2)) }),
-    // Validation has its own check and uses disk space. Stopped services need almost no space to
-    // start.
+    // A restore needs less free space on existing hosts: validating the data uses space but has its
+    // own check, and the stopped services need almost none to start.
     Self(
       [.restore],
       eachHost: { host, _, facts in
@@ -91,7 +93,8 @@ package struct PreflightCheck: Sendable {
     },
     Self(.eks, changing, EKSChecks.clusterFaults),
     Self(.runningCluster, unrestored, ImmutableSettingChecks.clusterFaults),
-    // A lost node of the data may have had the address of a new host.
+    // Renamed nodes are not checked: the restored data may have a lost node at a new host's
+    // address.
     Self(.runningCluster, [.startRestored]) {
       $0.running?.faults(of: $0.cluster, holders: []) ?? []
     },

@@ -8,7 +8,8 @@ package import Values
 
 /// A host that is reset, and leaves the cluster.
 package struct HostRemoval: Sendable {
-  /// Which machine the state directory has under the host's name, and its `nodeIP`.
+  /// Whether the machine recorded under the host's name is this one or a replacement, with its
+  /// `nodeIP`.
   package enum Holder: Sendable, Equatable {
     case unknown
     case same(IPAddress)
@@ -36,7 +37,9 @@ package struct HostRemoval: Sendable {
   /// Whether the node and the records with the host's name are those of another machine.
   package var isReplaced: Bool { if case .successor = holder { true } else { false } }
 
-  /// A member keeps its recorded address until `up` has moved it to that of the spec.
+  /// The peer URLs that the host's etcd member may have.
+  ///
+  /// A member keeps its recorded address until `up` has moved it to the address in the spec.
   fileprivate var peerURLs: [String] {
     var previous: HostSpec = host
     if case .same(let address) = holder, facts.addresses.contains(address) {
@@ -47,14 +50,15 @@ package struct HostRemoval: Sendable {
       .distinct
   }
 
-  /// A host that has lost the role in the spec keeps its node until `up` runs.
+  /// Whether the host is a worker in the spec, or has lost that role but still has its kubelet.
   fileprivate var isWorker: Bool {
     host.roles.contains(.worker) || manifest.contains { $0.id == Planner.kubeletUnit }
   }
 
-  /// An interrupted upload leaves a cache without a manifest.
+  /// Whether the host has anything to remove.
   ///
-  /// Failed user data leaves its boot script.
+  /// Even without a manifest, an interrupted upload leaves a cache, and failed user data leaves its
+  /// boot script.
   fileprivate var holdsAnything: Bool {
     !manifest.isEmpty
       || [HostScript.stateDirectory, HostScript.bootScript].contains(where: facts.paths.contains)
@@ -106,7 +110,10 @@ package struct Removal {
   /// The steps of `reset`, which may be a repair, and so waits for no workload.
   var steps: [Step] { deleteLostNodes + steps(waits: false) }
 
-  /// Comes before any wait: budgets and rollouts count the pods of a node until it is deleted.
+  /// The steps that delete the Nodes of lost machines.
+  ///
+  /// They come before any wait, because disruption budgets and rollouts count the pods of a Node
+  /// until it is deleted.
   @StepList var deleteLostNodes: [Step] {
     for node in lostNodes { on([node], .deleteNode(node, machine: nil)) }
   }
@@ -133,18 +140,23 @@ package struct Removal {
 
   /// The removal steps for hosts that have left the spec.
   ///
-  /// Hosts that are gone may come back, and stay on record.
+  /// Unreachable hosts stay in the state directory, because they may come back.
   @StepList var departure: [Step] {
     on(hosts.map(\.host.name), .begin(changes: 0))
     steps(waits: true)
     on(hosts.map(\.host.name), .record(.left))
   }
 
-  /// Comes before etcd's stage: without its member, nothing else may show that a host must be
-  /// wiped.
+  /// The step that records the hosts as leaving.
+  ///
+  /// It comes before the etcd stage: once a host's member is removed, nothing else may show that
+  /// the host must be wiped.
   @StepList var mark: [Step] { on(hosts.map(\.host.name), .record(.leaving)) }
 
-  /// Comes before new nodes start, because the hosts serve until the end of the run.
+  /// The step that gives the leaving hosts the addresses and routes of all nodes.
+  ///
+  /// It comes before new nodes start, because the leaving hosts serve traffic until the end of the
+  /// run.
   var shareNodes: [Step] {
     let listing: [HostRemoval] = hosts.filter { departure in
       departure.manifest.contains { NodeLists.contains($0.id) }
@@ -176,10 +188,10 @@ package struct Removal {
       }
   }
 
-  /// Refuses to end the whole cluster by a reset of only some hosts.
+  /// The errors if resetting only some hosts would destroy the whole cluster.
   ///
-  /// The record cannot override this check: an outdated record mistakes the hosts of a restore for
-  /// previous hosts.
+  /// This applies even if the state directory lists etcd members elsewhere. It may predate a
+  /// restore, and then mistake the restored hosts for previous ones.
   var faults: [Failure] {
     let holders: [String] = hosts.filter(\.facts.holdsEtcdData).map(\.host.name)
     guard observedState.etcdRecord.isFormed, !holders.isEmpty, staying(.etcd).isEmpty,
@@ -263,7 +275,7 @@ package struct Removal {
     return lines
   }
 
-  /// Includes the nodes of hosts that are empty already, as after an interrupted reset.
+  /// The Nodes to delete, including those of hosts that an interrupted reset has already wiped.
   private var lostNodes: [String] {
     let idle: [String] = (observedState.nodes ?? []).filter { !$0.isReady || $0.isCordonedByRun }
       .map(
@@ -284,6 +296,8 @@ package struct Removal {
     observedState.etcdRecord.isFormed && !staying(.etcd).isEmpty
   }
 
+  /// Whether the host has an etcd member to remove from the remaining cluster.
+  ///
   /// A host that has lost the role in the spec keeps its member until `up` runs.
   private func hasMember(_ departure: HostRemoval) -> Bool {
     keepsData && (departure.host.roles.contains(.etcd) || departure.facts.holdsEtcdData)
@@ -300,7 +314,8 @@ package struct Removal {
       return continues && departure.isWorker ? (name, nil) : nil
     }
     guard eks.hybrid == nil else {
-      // A host that was registered again since it joined still has the node of the earlier run.
+      // The recorded ID comes first: a host that has registered in Systems Manager again still has
+      // its Node under the old ID.
       let node = (known?.managedInstance ?? now.managedInstance)?.id ?? name
       return (node, node)
     }

@@ -10,7 +10,7 @@ import Values
 ///
 /// Its observed state has only the resources of `Component.renewable`.
 package enum Renewal {
-  /// Returns the observed state with only the changes of credentials, and without the user's waits.
+  /// Returns the observed state with only credential changes, and without `upgrade.between`.
   package static func narrowed(_ observedState: ObservedState) -> ObservedState {
     let hosts: [HostState] = observedState.hosts.map { host in
       let isMember =

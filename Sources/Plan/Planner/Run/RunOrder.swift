@@ -70,7 +70,7 @@ struct RunOrder {
     if !postpones { Removal(observedState).departure }
   }
 
-  /// Hosts can match the spec and still not work.
+  /// The steps of an empty plan, which still checks health: hosts can match the spec and not work.
   @StepList var noChanges: [Step] {
     Step.Action.record(.unchanged)
     observedState.identification
@@ -104,7 +104,9 @@ struct RunOrder {
     for stage in stages where stage.stage == .addons { steps(of: stage.objects).within(.addons) }
   }
 
-  /// Every renewal runs these steps, because nothing records whether an interrupted renewal did.
+  /// The step that gives add-ons their current certificates.
+  ///
+  /// Every renewal runs it, because nothing records whether an interrupted renewal got that far.
   @StepList var addonCredentials: [Step] {
     if observedState.cluster.addons.metrics != .none { Step.Action.renewSecrets }
   }
@@ -117,7 +119,7 @@ struct RunOrder {
     for stage in observedState.resumingNodes(in: stages) where stage.stage != .addons {
       steps(of: stage).within(stage.stage)
     }
-    // Add-ons would wait for their pods there.
+    // Add-on rollouts would otherwise wait for pods on the lost nodes.
     Step.Action.deleteLostNodes
     Step.Action.record(.restored)
   }
@@ -126,7 +128,7 @@ struct RunOrder {
     let stage = planned.stage
     let batches = stage == .addons && postpones ? [] : planned.batches
     if stage == stages.first(where: { $0.stage >= .etcd })?.stage { parts.saveEtcd }
-    // Add-ons need Ready nodes, unless they are the network.
+    // Add-ons need Ready nodes, unless they include the pod network that makes nodes Ready.
     if stage == .addons, !observedState.bringsNetwork { parts.awaitNodes }
     parts.begin(planned)
     let early = batches.filter { stage == .etcd && observedState.etcd?.precedesHealing($0) == true }
@@ -144,7 +146,7 @@ struct RunOrder {
     if stage == .addons, postpones {
       Step.Action.postpone(waits: lastNodeWaits, drains: Removal(observedState).drains)
     }
-    // Hosts lose a service only when the workload that replaces it runs.
+    // A host service such as kube-proxy is removed only once its replacement workload is running.
     if stage == .addons, !batches.isEmpty { Step.Action.wait(.rolledOut) }
     if stage == .addons { parts.awaitServices(before: batches) }
     for batch in batches.filter({ !early.contains($0) }) { steps(of: batch, in: stage) }
@@ -152,7 +154,8 @@ struct RunOrder {
     if stage == .controlPlane { on(parts.hosts(planned.hosts, of: stage), .wait(.newCertificate)) }
   }
 
-  /// Objects are deleted only when their successors run.
+  /// Returns the steps for API objects; the final removals wait until their replacements are
+  /// running.
   @StepList private func steps(of objects: [ObjectChange]) -> [Step] {
     let last: [ObjectChange] = objects.filter { $0.followsRollouts && $0.turn != .nextPlan }
     for step in ObjectStep.all(for: objects.filter { !$0.followsRollouts }) {

@@ -33,14 +33,18 @@ struct RunTargets {
     return observedState.workers.filter(unchecked.contains)
   }
 
-  /// Only a restore can undo an upgrade to another minor, or a takeover that has damaged the data.
+  /// The steps that save an etcd snapshot before a minor upgrade or the takeover of an adopted
+  /// cluster.
+  ///
+  /// Only a restore can undo such an upgrade, or a takeover that has damaged the data.
   var saveEtcd: [Step] {
     let wanted = observedState.cluster.kubernetes.version
     let previous: String? = hosts(in: .etcd).map(\.host).last(
       where: AdoptionSnapshot(observedState).sources.contains
     )
     let takeover: [Step] = on([previous].compactMap(\.self), .saveEtcd(before: nil))
-    // A member that an earlier run has left broken gets its repair only after this step.
+    // Prefer a healthy member: one that an earlier run left broken is repaired only after this
+    // step.
     let members: [String] = (observedState.etcd?.present ?? []).filter(observedState.canSaveEtcd)
     let healthy: String? = members.first { observedState.etcd?.unhealthy.contains($0) == false }
     guard let host = healthy ?? members.first else { return takeover }
@@ -69,6 +73,9 @@ struct RunTargets {
 
   var awaitServers: [Step] { on(observedState.apiServers, .wait(.apiReady)) }
 
+  /// Waits for the workers that an unfinished run has changed, before more workers get new
+  /// settings.
+  ///
   /// If a change has broken the first worker, the next run must not break another.
   func awaitLastRun(before stage: PlannedStage) -> [Step] {
     let bringsNews: Bool = stage.hosts.contains { plan in
@@ -76,7 +83,7 @@ struct RunTargets {
         && observedState.hosts.first { $0.host == plan.host }?.isRestored(by: plan) != true
     }
     guard bringsNews else { return [] }
-    // Patched nodes may wait for their pod subnets.
+    // Nodes with pending patches are not awaited, because they may lack their pod subnets.
     let changed = Set(observedState.changedWorkers).subtracting(stage.hosts.map(\.host))
       .subtracting(
         patched
@@ -88,14 +95,15 @@ struct RunTargets {
     return on(proxies, .wait(.proxySynced)) + on(hosts, .wait(.recovered))
   }
 
-  /// Checks the nodes that kube-proxy has left in earlier runs, before it leaves another one.
+  /// Checks Services on the workers that already lack kube-proxy, before it is removed from more.
   func awaitServices(before batches: [[HostPlan]]) -> [Step] {
     let losing = Set(batches.flatMap { batch in batch.hosts { $0.proxyAction == .remove } })
     guard !losing.isEmpty else { return [] }
     return on(observedState.workers.filter { !losing.contains($0) }, .wait(.servicesWork))
   }
 
-  /// Repeats the check at which an earlier run has stopped, unless kube-proxy is back.
+  /// Repeats the check of Services that an earlier run did not pass, unless kube-proxy is enabled
+  /// again.
   var awaitUncheckedServices: [Step] {
     let hosts = observedState.workers.filter { observedState.uncheckedServices.contains($0) }
     let lacking = observedState.cluster.network.proxyMode == .none ? hosts : []
@@ -112,7 +120,10 @@ struct RunTargets {
       + on(changed.hosts { [.create, .start].contains($0.proxyAction) }, .wait(.proxySynced))
   }
 
-  /// etcd works without the data that was moved aside, so no later restore may continue with it.
+  /// The step that removes the working files of a restore.
+  ///
+  /// etcd now runs without the data that was moved aside, so no later restore may resume from that
+  /// data.
   var endRestore: [Step] {
     let hosts = observedState.facts.filter {
       observedState.restore != nil

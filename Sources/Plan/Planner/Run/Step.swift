@@ -49,7 +49,7 @@ package struct Step: Sendable, Equatable {
     /// Gives the workers' nodes their labels, taints and pod subnets.
     case patchNodes
     case objects(ObjectStep)
-    /// Does nothing: the next plan finishes the stage, and also takes these steps.
+    /// Does nothing itself: the next plan finishes the stage, and runs these waits and drains.
     case postpone(waits: [Step], drains: [Step])
     /// Gives add-ons their current certificates, and changes no other object.
     case renewSecrets
@@ -58,7 +58,8 @@ package struct Step: Sendable, Equatable {
     case restore(RestoreStep)
     /// Removes the working files of a restore; the previous data stays.
     case endRestore
-    /// Removes the member of a host that is about to be reset, through one on the other hosts.
+    /// Removes the etcd member of a host that is about to be reset, through a member on one of
+    /// `asking`.
     case leaveEtcd(peerURL: String, asking: [String])
     /// Gives leaving hosts the addresses and routes of all nodes.
     case shareNodes
@@ -109,14 +110,14 @@ package struct Step: Sendable, Equatable {
     case changing
     /// The rebuild of these workers is complete.
     case rebuilt
-    /// kube-proxy is about to leave these workers.
+    /// kube-proxy is about to be removed from these workers.
     case losingProxy
     /// The services on these workers need no further check.
     case servicesChecked
     case applied
     /// A restored cluster runs, and hosts still have the services of their previous roles.
     case restored
-    /// A renewal has ended. It leaves what an interrupted `up` has recorded.
+    /// A renewal has ended; the records of an interrupted `up` are kept.
     case renewed
     /// The machines that join open groups are nodes, and the other hosts know them.
     case admitted

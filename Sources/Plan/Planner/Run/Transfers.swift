@@ -6,10 +6,11 @@ import Resources
 import Spec
 import Values
 
-/// When hosts get their binaries.
+/// Decides when hosts get their binaries.
 ///
-/// A host of the cluster has all of them before anything changes. New hosts have nothing to lose:
-/// they download while packages are installed, and workers while the control plane starts.
+/// An existing host gets all of them before anything changes. On new hosts a failed download breaks
+/// nothing, so they download while packages are installed, and workers while the control plane
+/// starts.
 struct Transfers {
   let observedState: ObservedState
   let stages: [PlannedStage]
@@ -34,8 +35,8 @@ struct Transfers {
 
   /// The downloads for the next upgrade.
   ///
-  /// They follow `sendBinaries`, which removes other releases from the caches, and the restarts of
-  /// etcd, which need the disks.
+  /// They start after `sendBinaries`, which removes other releases from the caches, and after
+  /// etcd's restarts, so that they do not compete with etcd for the disks.
   private var ahead: [Step] {
     guard observedState.cluster.artifacts.delivery == .download, !observedState.nextBinaries.isEmpty
     else {
@@ -44,7 +45,7 @@ struct Transfers {
     let current = observedState.newBinaries
     var wanted: [String: [Binary]] = [:]
     for host in observedState.cluster.hosts {
-      // The cache of a switch is on its small flash.
+      // Switches are skipped, because their cache is on their small flash.
       guard let facts = observedState.facts[host.name], host.profile(by: facts) != .eos else {
         continue
       }
@@ -53,14 +54,17 @@ struct Transfers {
         CacheTransfer.canDownload($0) && digests.insert($0.digest).inserted
       }
       let bytes: Int = (current[host.name, default: []] + next).reduce(0) { $0 + $1.size }
-      // The next plan checks the space again. A binary may be there as archive, cached and installed.
+      // A binary may take space three times: as an archive, cached and installed. The next plan
+      // checks the space again.
       let needed: Int = MachineChecks.minimumFreeMiB + 3 * (bytes >> 20)
       if !next.isEmpty, facts.freeMiB >= needed { wanted[host.name] = next }
     }
     return on(observedState.hosts.map(\.host).filter { wanted[$0] != nil }, .downloadAhead(wanted))
   }
 
-  /// Uploads never overlap: on a slow link, the requests of the run would wait behind them.
+  /// Whether binaries are transferred in the background while other steps run.
+  ///
+  /// Only downloads are: on a slow link, the run's other requests would queue behind an upload.
   private var overlaps: Bool {
     let hosts = binaries(in: stages).keys
     return observedState.cluster.artifacts.delivery == .download

@@ -15,7 +15,7 @@ enum APIUnreachable: Rule {
       evidence: [failure.what, failure.why ?? ""],
       remedies: [failure.remedy ?? "check this machine's connection to it"]
     )
-    // A server that says that it is ready may still wait for one member.
+    // An API server that reports ready may still hang on one unresponsive etcd member.
     if evidence.hosts.contains(where: { $0.server.value != nil }) { finding.cause = .members }
     return [finding]
   }

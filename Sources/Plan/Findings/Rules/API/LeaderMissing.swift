@@ -8,7 +8,7 @@ enum LeaderMissing: Rule {
   static let binaries = ["kube-controller-manager", "kube-scheduler"]
 
   static func findings(in evidence: Evidence) -> [Finding] {
-    // Leaders write the time of their own hosts.
+    // Use the control planes' clocks, because a leader writes its own host's time into the lease.
     let times = evidence.hosts(with: .controlPlane).compactMap { $0.sample?.time }
     return binaries.compactMap { binary in
       guard let now = times.min(), let renewal = evidence.api.value?.leases[binary],

@@ -14,7 +14,7 @@ enum PermissionsMissing: Rule {
     let restart: String =
       "on \(server), run `systemctl restart kube-apiserver`, which creates the built-in roles and "
       + "bindings again"
-    // CoreDNS has the only role in the list that `up` applies.
+    // Only CoreDNS's role is applied by `up`; the others are built into the API server.
     let isBuiltIn: Bool = missing.contains { $0.component != "coredns" }
     return [
       Finding(

@@ -22,7 +22,7 @@ enum ServerDown: HostRule {
         Remedies.log(of: unit, on: host.name)
       ]
     )
-    // The name of a check of /readyz.
+    // /readyz prints `[-]etcd` if its etcd check fails.
     if why.contains("[-]etcd") { finding.cause = .members }
     return [finding]
   }

@@ -7,7 +7,8 @@ enum EtcdDown: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    // A member reports that it is ready only when it has a leader.
+    // A member reports ready only once it has a leader, so without quorum `EtcdQuorum` is the real
+    // cause.
     if sample.units["etcd.service"]?.reply == .waiting, !EtcdQuorum.findings(in: evidence).isEmpty {
       return []
     }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A disk from before a restore is back.
+/// A member has the data of another etcd cluster, such as a disk from before a restore.
 enum EtcdStaleMember: HostRule {
   static let name = "etcd-stray"
 

@@ -7,7 +7,8 @@ import Values
 
 /// A data directory has lost its file system, or got it only after its service had started.
 ///
-/// It needs no sample: without /var/lib, a host does not know its own identity.
+/// The rule uses facts and needs no `HostSample`, because a host without /var/lib has also lost its
+/// identity file.
 enum DiskMissing: Rule {
   static let name: String = "disk-missing"
 
@@ -22,7 +23,7 @@ enum DiskMissing: Rule {
       )
       guard let failure = disks.loss ?? disks.lateMount else { return nil }
       var finding = Finding(failure, about: .host(host.name))
-      // These findings would recommend `up`, which leaves the host out.
+      // Hide these findings: they would recommend `up`, which skips this host.
       finding.explains = [.machine(host.name, what: HostDrift.name), .link(host.name)]
       return finding
     }

@@ -30,7 +30,8 @@ enum InputChanged: HostRule {
   private static func staleDNS(on host: HostEvidence, _ used: [IPAddress], in cluster: ClusterSpec)
     -> [Finding]
   {
-    // Other pods with CoreDNS ask the cluster's DNS.
+    // Ignore service addresses: CoreDNS pods that forward to the cluster's DNS are not the add-on's
+    // own.
     let previous: [IPAddress] = used.filter {
       !$0.isLoopback && !cluster.network.serviceCIDR.contains($0)
     }.distinct

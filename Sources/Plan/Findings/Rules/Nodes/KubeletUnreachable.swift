@@ -2,7 +2,7 @@
 
 import Values
 
-/// `kubectl logs` and `exec` need a connection from the API server to the kubelet.
+/// The API server cannot reach a kubelet, which breaks `kubectl logs` and `kubectl exec`.
 enum KubeletUnreachable: HostRule {
   static let name = "kubelet-unreachable"
 

@@ -2,7 +2,7 @@
 
 import Spec
 
-/// A kubelet registers its node only when it starts.
+/// A worker has no Node object, and its kubelet registers one only when it starts.
 enum NodeMissing: HostRule {
   static let name = "node-missing"
 

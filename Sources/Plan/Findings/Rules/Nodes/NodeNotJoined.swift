@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A worker of Amazon EKS has found a broken link to its cluster; the first causes the others.
+/// An Amazon EKS worker fails the checks for joining its cluster; the first failure causes the
+/// others.
 enum NodeNotJoined: HostRule {
   static let name = "node-not-joined"
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// kube-proxy keeps running, and may pass its health check, if it has never reached the API.
+/// kube-proxy has written no rules for Services.
+///
+/// It keeps running, and may pass its health check, even if it has never reached the API.
 enum ProxyUnsynced: HostRule {
   static let name = "proxy-unsynced"
 

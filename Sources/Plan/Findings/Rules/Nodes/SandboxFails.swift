@@ -13,7 +13,8 @@ enum SandboxFails: HostRule {
     guard let pod = pods.first(where: \.isPlain) ?? pods.first else { return [] }
     let namespace: String = pod.namespace
     let why: String = pod.message
-    // The pods of one application may ask for something impossible.
+    // The node is not blamed if only one application's pods fail, which may request something
+    // impossible.
     let isNode: Bool =
       pod.isPlain || pods.contains { $0.namespace != namespace } || namespace == "kube-system"
       || namespace.hasPrefix("kubewright-verify-")

@@ -2,7 +2,7 @@
 
 import Values
 
-/// A system DaemonSet pod fails that does not need the pod network and may provide it.
+/// A system DaemonSet's pod on the host network fails, such as the agent of the pod network.
 enum AgentDown: HostRule {
   static let name: String = "node-agent-down"
 
@@ -13,7 +13,7 @@ enum AgentDown: HostRule {
   }
 }
 
-/// Another pod of the cluster's own DaemonSets fails.
+/// A system DaemonSet's pod on the pod network fails.
 enum SystemPodDown: HostRule {
   static let name: String = "system-pod-down"
 

@@ -8,7 +8,7 @@ enum TrafficFails: Rule {
 
   static func findings(in evidence: Evidence) -> [Finding] {
     let failed: [TrafficProbe] = evidence.probes.filter { !$0.works }
-    // Services lead to the pods.
+    // Failed probes to pods take precedence, because they also explain failed probes to Services.
     let toPods: [TrafficProbe] = failed.filter { $0.host != nil }
     let chosen: [TrafficProbe] = toPods.isEmpty ? failed : toPods
     let policies: [String] = evidence.api.value?.closingPolicies ?? []
