@@ -30,8 +30,8 @@ package struct ApplyOperation: Sendable {
     /// Why the run continues without manifests and charts.
     var failedApplications: [Failure] = []
     var readyPods: Replicas?
-    /// The workers that the first plan rebuilds; the state directory lists the rebuilds that it
-    /// leaves over.
+    /// The workers that the first plan rebuilds; later plans read unfinished rebuilds from the
+    /// record.
     var rebuilds: [String] = []
   }
 
@@ -95,7 +95,7 @@ package struct ApplyOperation: Sendable {
       let warning = "warning: this run does not check that services work without kube-proxy"
       await session.events(.note(warning))
     }
-    // The observer has failed already for a missing file that this cluster needs.
+    // Errors can be ignored here: the observer has already thrown if a required file is missing.
     let files =
       intent == .up && !plan.isEmpty ? try? await ReferencedFiles(of: session.cluster) : nil
     if !plan.isEmpty { try await session.state.confirmLock() }
@@ -166,7 +166,9 @@ package struct ApplyOperation: Sendable {
       : .applied(earlier.first ?? plan, checks: checks, leftOut)
   }
 
-  /// A rotation makes one comparison after all its phases, and a restore after its last plan.
+  /// Whether this run ends with a `FinalComparison`.
+  ///
+  /// A rotation compares only once after all its phases, and a restore only after its last plan.
   private var compares: Bool { scope == .everything && intent != .startRestored }
 
   /// Returns how the run continues without the applications or the workers that have failed.
@@ -180,7 +182,7 @@ package struct ApplyOperation: Sendable {
   {
     var progress: RunProgress = previous
     if let failed = error as? ApplicationFailures {
-      // Exit code 2 would say that nothing has changed.
+      // Avoid `invalidInput`, because its exit code 2 promises that nothing was changed.
       progress.failedApplications += failed.failures.map { failure in
         var failure: Failure = failure
         if failure.kind == .invalidInput { failure.kind = .step }
@@ -207,8 +209,9 @@ package struct ApplyOperation: Sendable {
     return progress
   }
 
-  /// A renewal applies no edit of the spec, so it is responsible only for the pods that it has
-  /// found ready.
+  /// Returns the unready workloads and the host mismatches that remain after the run.
+  ///
+  /// A renewal applies no spec changes, so it reports only pods that were ready when it started.
   private func leftovers(
     _ comparison: FinalComparison,
     _ observedState: ObservedState,
@@ -234,7 +237,7 @@ package struct ApplyOperation: Sendable {
     }
   }
 
-  /// `status` then does not advise another `up` for these hosts.
+  /// Records the hosts that failed, so that `status` does not just advise another `up` for them.
   private func record(_ all: [Failure]) throws {
     let failures: [Failure] = all.filter { $0.kind == .step || $0.kind == .deadline }
     guard !failures.isEmpty, try session.state.read().unfinishedRun != nil else { return }

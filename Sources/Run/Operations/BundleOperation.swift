@@ -52,7 +52,8 @@ package struct BundleOperation: Sendable {
       let images = try await store.images(for: architecture, release: release, sources: sources)
       files[architecture] = (Array(stored.values), images)
       let pulled = needed.union(cluster.nodeImages(besides: Set(stored.keys)))
-      // Hosts find the images of archives only by their tags.
+      // An image pinned by digest counts as missing, because hosts find imported images only by
+      // tag.
       missing.formUnion(pulled.filter { $0.contains("@sha256:") })
       missing.formUnion(
         Set(pulled.compactMap(ImageReference.init)).subtracting(images.flatMap(\.references))
@@ -63,7 +64,7 @@ package struct BundleOperation: Sendable {
     for chart in charts {
       if let archive = chart.spec.archive { others[archive.member] = chart.path }
     }
-    // Beyond the air gap, Kubewright may run on a machine like the hosts.
+    // Include Helm for the hosts' platforms too: at the air-gapped site, Kubewright may run on one.
     let machines = architectures.map { OperatorMachine(system: .linux, architecture: $0) }
     for machine in Set(machines + [.current]) where !charts.isEmpty {
       do {

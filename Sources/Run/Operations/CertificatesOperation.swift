@@ -22,17 +22,19 @@ package struct CertificateStatus: Codable, Sendable {
   package var daysLeft: Int
   /// The number of days after which `up` renews it, less than zero if that is overdue; nil for CAs.
   package var daysToRenewal: Int?
-  /// Whether commands use a new certificate in its place, so that only earlier kubeconfigs depend
-  /// on it.
+  /// Whether commands already use a renewed admin certificate, so only old kubeconfigs need this
+  /// one.
   package var isSuperseded: Bool = false
 
   private enum CodingKeys: String, CodingKey {
     case name, signedBy, daysLeft, daysToRenewal
   }
 
-  /// Certificates other than CAs are renewed when a third of their lifetime is left.
+  /// Returns the days until a leaf certificate is due, which is when a third of its lifetime is
+  /// left.
   ///
-  /// The days are rounded up, so that one that lives for hours is not due from its start.
+  /// The days are rounded up, so that a certificate that is valid for only hours is not due from
+  /// the start.
   static func daysToRenewal(from start: Date, to end: Date, at now: Date) -> Int {
     let seconds = end.timeIntervalSince(now) - end.timeIntervalSince(start) / 3
     return Int((seconds / 86_400).rounded(.up))
@@ -43,7 +45,7 @@ package struct CertificateStatus: Codable, Sendable {
     daysToRenewal.map { $0 <= 0 } ?? (daysLeft < AuthorityName.leastDays)
   }
 
-  /// Whether half of the time to renew it has passed.
+  /// Whether more than half of the time between its due date and its expiry has passed.
   package var isLate: Bool {
     guard isDue, !isSuperseded else { return false }
     return daysToRenewal.map { -$0 > daysLeft } ?? (daysLeft < AuthorityName.leastDays / 2)
@@ -113,7 +115,7 @@ package struct CertificatesOperation: Sendable {
     return .certificates(chosen)
   }
 
-  /// Checks that Kubewright can sign these certificates: the old ones are deleted before.
+  /// Checks that Kubewright has the CA keys, because a renewal deletes the old certificates first.
   private func requireSigner(of leaves: [LeafName]) async throws {
     let cluster = session.cluster
     let authorities = try await session.stateReader.store.draft(cluster: cluster).bundle.authorities
@@ -129,7 +131,7 @@ package struct CertificatesOperation: Sendable {
     )
   }
 
-  /// Returns when the certificates expire, for users who run `up` only to change something.
+  /// Returns a reminder of the next expiry, for users who do not run `up` regularly.
   package func reminder() async throws -> String? {
     let admin: String = LeafName.admin.description
     guard session.cluster.manages(.keys),

@@ -18,11 +18,12 @@ extension ClusterSession {
 
   /// Runs a whole operation while no other run can change the cluster.
   ///
-  /// It locks the state directory, and then the hosts that have shared state. At the end it stores the
-  /// changed state there. An operation inside another one has its locks already.
+  /// It locks the state directory, and then the hosts that have shared state. At the end it uploads
+  /// the changed state to those hosts. A nested call reuses the locks of the outer one.
   ///
-  /// Without `createsState`, a missing state directory stays missing until `createState`. A body that
-  /// `readsFirst` begins before previous control planes answer, and confirms the lock before it writes.
+  /// Without `createsState`, a missing state directory stays missing until `createState`. With
+  /// `readsFirst`, `body` starts without waiting for the lock on previous control plane hosts, and
+  /// must call `confirmLock` before it writes.
   /// - Throws: `Failure` (`locked`) if another run has a lock; the errors of `body`.
   package func exclusively<Result: Sendable>(
     createsState: Bool = true,
@@ -33,7 +34,8 @@ extension ClusterSession {
     let claim = Claim()
     defer { claim.lock.withLock { $0 = nil } }
     if createsState || state.exists { try claim.lock.withLock { $0 = try state.lock() } }
-    // Otherwise the run would remove a machine that has just joined.
+    // The session read the members of open groups before it had the lock. With an outdated list,
+    // the run would remove a machine that has just joined.
     guard try isCurrent() else {
       throw Failure(
         .locked,

@@ -40,7 +40,7 @@ extension ClusterSession {
     } else if state.hasAuthorities {
       found += try rotations()
     }
-    // Restores and rotations apply the spec too.
+    // An unfinished restore or rotation includes its own `up`, so do not report that separately.
     if found.isEmpty, let run = record.unfinishedRun {
       found.append(.up(upgradingTo: run.upgrade?.description))
     }
@@ -68,7 +68,8 @@ extension ClusterSession {
   private func rotations() throws -> [UnfinishedOperation] {
     let store: any CredentialStore = stateReader.store
     var found: [UnfinishedOperation] = []
-    // One command finishes all CAs that had expired, and a second would begin a new rotation.
+    // Report only one CA. A single `rotate-ca` finishes all CAs that had expired, and a second one
+    // would begin a new rotation.
     if let name = try AuthorityName.allCases.first(where: { try store.rotation(of: $0) != .none }) {
       let command: String = "kubewright certs rotate-ca \(name.rawValue)"
       found.append(.rotation(of: "the \(name.rawValue) CA", command: command))
@@ -94,7 +95,7 @@ extension ClusterSession {
     if let answer = answers.first(where: { $0.count > 1 }) {
       return .running(by: String(answer[1].prefix(100)))
     }
-    // The hosts may have stored the last copy of an interrupted run.
+    // The next version may be our own unconfirmed upload from an interrupted run.
     let own: Int = known.version + (known.sent == nil ? 0 : 1)
     let versions: [Int] = answers.compactMap(\.first).compactMap { Int($0) }
     return versions.contains { $0 > own } ? .outdated : .idle

@@ -19,7 +19,7 @@ package struct ClusterSession: Sendable {
   /// Raises the time limits of the checks, as it does those of the fleet's connections.
   package let minimumTimeout: MinimumTimeout
   let addresses: HostAddresses
-  /// The fingerprint of each SSH host key that this session trusts first, by host name.
+  /// The fingerprint of each SSH host key that this session trusts on first use, by host name.
   let newHostKeys: [String: String]
 
   /// Runs `body` with a session, and closes its connections however `body` ends.
@@ -120,7 +120,7 @@ package struct ClusterSession: Sendable {
     return session
   }
 
-  /// Whether the record has the members and the patch with which this session began.
+  /// Whether the recorded group members and automatic patch are unchanged since the session began.
   func isCurrent() throws -> Bool {
     guard cluster.needsMaintenance else { return true }
     var now: ClusterSpec = try state.read().completing(cluster)

@@ -132,7 +132,7 @@ package struct EtcdOperation: Sendable {
   /// Makes a snapshot on every member's host, and copies it as the spec says.
   package func save() async throws {
     let spec = session.cluster.etcd.snapshots
-    // At the end of a rotation, the copy must have the last record.
+    // Upload the shared state first, so that a copy made after a rotation has the latest record.
     try await session.state.share()
     let command = Shell.command([EtcdSnapshots.script, "\(max(1, spec.keep))"])
     let outcomes: Fleet.Outcomes<Void> = try await fleet.each(of: hosts) { member in

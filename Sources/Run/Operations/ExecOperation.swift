@@ -32,7 +32,7 @@ package struct ExecOperation: Sendable {
   /// In the order of the spec.
   package let hosts: [String]
 
-  /// Selects the hosts that match each list that is not empty.
+  /// Selects the hosts that match all given filters; an empty list matches every host.
   /// - Throws: `Failure` (`invalidInput`) for an unknown name, and if no host matches.
   package init(_ session: ClusterSession, names: [String], groups: [String], roles: [Role]) throws {
     try session.requireHosts(names)

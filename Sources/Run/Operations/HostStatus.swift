@@ -42,7 +42,8 @@ package struct HostStatus: Encodable, Sendable {
 
   package var isHealthy: Bool { problem == nil }
 
-  /// Whether any service of Kubernetes or etcd runs; a container runtime may serve others.
+  /// Whether a Kubernetes or etcd service runs; the container runtime, which has other uses, does
+  /// not count.
   package var runsKubernetes: Bool { HostService.all().contains { units[$0.unit] == "active" } }
 
   /// The host's problem; nil if everything works.

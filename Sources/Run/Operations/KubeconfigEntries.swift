@@ -14,10 +14,10 @@ struct KubeconfigEntries {
   private static let mark = "kubewright"
 
   private let files: [YAMLNode]
-  /// The names that stand for this cluster in all files.
+  /// The entry names that refer to this cluster, and to no other cluster in any file.
   private let own: Set<String>
 
-  /// `cluster` is the entry that the cluster gets, with `marked`.
+  /// Finds the entries that match `cluster`, which is this cluster's entry as `marked` returns it.
   init(files: [YAMLNode], cluster: YAMLNode) {
     self.files = files
     let entries = files.flatMap { $0["clusters"]?.items ?? [] }
@@ -43,7 +43,7 @@ struct KubeconfigEntries {
     .filter { !isUsedByOthers($0) }.min()
   }
 
-  /// Returns the first of these names that no entry has or refers to.
+  /// Returns the first of `name`, `name-2`, `name-3`, … that no entry has or refers to.
   func free(_ name: String) -> String {
     let taken = Set(["clusters", "users"].flatMap(entries).compactMap { $0["name"]?.text })
     var candidate = name
@@ -66,10 +66,11 @@ struct KubeconfigEntries {
 
   private func entries(_ list: String) -> [YAMLNode] { files.flatMap { $0[list]?.items ?? [] } }
 
-  /// Two of the CA, the address and the state directory must agree, because each can change or be
-  /// shared: a restored copy has the same CA, and two sites may have the same private address.
+  /// Whether two kubeconfig entries describe the same cluster.
   ///
-  /// For an entry without a state directory, the CA decides.
+  /// Two of the CA, the server address and the state directory must match, because each can change
+  /// or be shared. A restored copy has the same CA, and two sites may have the same private
+  /// address. For an entry without a state directory, the CA alone decides.
   private static func isSame(_ found: YAMLNode?, as cluster: YAMLNode) -> Bool {
     guard let found else { return false }
     let sharesCA = !authorities(of: found).isDisjoint(with: authorities(of: cluster))

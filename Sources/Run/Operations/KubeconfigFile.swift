@@ -13,7 +13,7 @@ import Foundation
 /// The file in which kubectl looks for clusters.
 package struct KubeconfigFile: Sendable {
   package let path: String
-  /// The other files of `KUBECONFIG`, whose entries those of the first would hide.
+  /// The other files of `KUBECONFIG`; an entry in the first file shadows theirs of the same name.
   private let others: [String]
   /// The absolute path of the cluster's state directory.
   private let state: String
@@ -83,7 +83,7 @@ package struct KubeconfigFile: Sendable {
   }
 
   private func entries(_ all: YAMLNode, _ own: YAMLNode) -> KubeconfigEntries {
-    // A file that kubectl cannot read has no clusters to hide.
+    // Ignore unreadable files: kubectl cannot use their entries either, so no name can collide.
     let rest = others.compactMap { try? Self.read(try present($0), path: $0, remedy: "") }
     return KubeconfigEntries(files: [all] + rest, cluster: cluster(of: own))
   }
@@ -93,7 +93,9 @@ package struct KubeconfigFile: Sendable {
     return KubeconfigEntries.marked(cluster, state: state)
   }
 
-  /// The path without symbolic links, so that a link stays a link; unchanged if it does not exist.
+  /// Resolves symbolic links, so that an atomic write does not replace a link with a file.
+  ///
+  /// A path that does not exist is returned unchanged.
   private static func resolved(_ path: String) -> String {
     let target = realpath(path, nil)
     defer { free(target) }
@@ -129,7 +131,7 @@ package struct KubeconfigFile: Sendable {
     if let user = new["users"]?.items.first?["user"] {
       all["users"] = all["users"].replacing(name, key: "user", user)
     }
-    // People set the namespace of a context.
+    // Keep the existing context, because the user may have set its namespace.
     var context =
       all["contexts"]?.items.first { $0["name"]?.text == name }?["context"]
       ?? YAMLNode(content: .mapping([]))

@@ -39,7 +39,9 @@ package struct KubeconfigOperation: Sendable {
     return (kubeconfig, credential.facts)
   }
 
-  /// Refuses keys that give only expired certificates, and warns if those of the hosts have expired.
+  /// Returns the credentials, and throws if the CA or the admin certificate has expired.
+  ///
+  /// Expired host certificates only cause a warning.
   private func validKeys() async throws -> PKIBundle {
     let keys: PKIBundle = try await session.recordedKeys()
     if keys.authorities[.cluster]?.hasExpired == true {
@@ -117,7 +119,7 @@ extension ClusterSession {
 
   func clusterSigner() async throws -> ClusterSigner {
     let recorded = try await recordedKeys()
-    // Only a draft has the key of the user's own CA.
+    // The private key of a user-supplied CA is loaded only by `draft`.
     let isUsers = cluster.pki.userAuthorities != nil && recorded.authorities[.cluster] != nil
     let bundle = isUsers ? try await stateReader.store.draft(cluster: cluster).bundle : recorded
     return try ClusterSigner(bundle, settings: cluster.pki)

@@ -61,13 +61,14 @@ package struct RenderOperation: Sendable {
       guard encrypted == nil else { return try renderOpenFiles(context) }
       return try render(context, isScriptOnly: isScriptOnly)
     }
-    // The cluster may exist, with its keys on another machine.
+    // Do not save newly generated CAs: the cluster may exist, with its real keys on another
+    // machine.
     let hasSampleKeys = session.cluster.manages(.keys) && !session.state.hasAuthorities
     if !hasSampleKeys { try save() }
     return (contexts.count, hasSampleKeys)
   }
 
-  /// A script without the secret files would break its host, so there is none.
+  /// Writes only the non-secret files, and no script: without the secrets, it would break the host.
   private func renderOpenFiles(_ context: HostContext) throws {
     for case .file(let file) in try DesiredState.resources(for: context).map(\.resource) {
       guard case .open(let bytes) = file.content else { continue }

@@ -79,10 +79,10 @@ package struct ReportOperation: Sendable {
     }
   }
 
-  /// The last ten runs, from the entries of the journal.
+  /// Returns the last ten runs in the journal.
   ///
-  /// A timer's runs would displace all others, so a successful run that began no stage counts only
-  /// after a run that did not succeed.
+  /// A successful run that began no stage is omitted if the run before it also succeeded. Otherwise
+  /// scheduled runs would crowd out all others.
   static func runs(_ entries: [Journal.Entry]) -> [ClusterReport.Run] {
     let groups: [String: [Journal.Entry]] = Dictionary(grouping: entries, by: \.run)
     let idle: Set<String> = [Journal.Event.done.rawValue, Journal.Event.succeeded.rawValue]

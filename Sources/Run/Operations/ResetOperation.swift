@@ -32,7 +32,7 @@ package struct ResetOperation: Sendable {
   /// Returns the hosts from which something was removed; nil if the user declined.
   package func run() async throws -> [String]? {
     try await session.exclusively {
-      // No edit of the spec can remove a member of an open group that is lost.
+      // Skip unreachable members of open groups: the user cannot remove them by editing the spec.
       let members: [String] = hosts.isEmpty ? session.cluster.members.map(\.name) : []
       let lost: [String] = try await session.fleet.silent(among: members).sorted()
       guard !lost.isEmpty else { return try await remove() }
@@ -51,7 +51,8 @@ package struct ResetOperation: Sendable {
 
   private func remove() async throws -> [String]? {
     try session.requireHosts(hosts)
-    // Old keys cannot drain a node, and an old record mistakes a new machine for its predecessor.
+    // Require the newest state. Outdated credentials cannot drain a node, and an outdated record
+    // would mistake a new machine for the one it replaced.
     if !hosts.isEmpty { try await SharedState(session).requireNewest() }
     let leaving = hosts.isEmpty ? session.cluster.hosts.map(\.name) : hosts
     let found = try await session.stateReader.observer(for: .reset).observe(leaving: leaving)

@@ -19,7 +19,7 @@ package struct SpecFiles: Sendable {
   /// Reads the files as `up` does.
   ///
   /// With `allowsMissing`, secrets and binaries may be absent, as they are in a repository, and
-  /// encrypted files stay closed.
+  /// encrypted files are not decrypted.
   package init(of cluster: ClusterSpec, allowsMissing: Bool) async throws {
     self = try await SpecFile.$mayDecrypt.withValue(!allowsMissing) {
       try await SpecFiles(checking: cluster, allowsMissing: allowsMissing)
@@ -44,7 +44,7 @@ package struct SpecFiles: Sendable {
       if let login = registry.login, skips(login.passwordFile) { registries[index].login = nil }
     }
     do {
-      // `echo secret > file` in cmd.exe writes the space too.
+      // Warn about a trailing space, which `echo secret > file` writes in cmd.exe.
       for (name, password) in try RegistryFiles(readFor: registries).passwords.sorted(by: {
         $0.key < $1.key
       })
@@ -93,7 +93,7 @@ package struct SpecFiles: Sendable {
     }
   }
 
-  /// Returns whether a file is absent and may be, and then warns of it.
+  /// Returns true, and adds a warning, if a file is missing and `allowsMissing` permits that.
   private mutating func skips(_ path: String) -> Bool {
     guard allowsMissing, access(path, F_OK) != 0, errno == ENOENT else { return false }
     warnings.append("\(path) is not checked: it does not exist")
@@ -109,7 +109,8 @@ package struct SpecFiles: Sendable {
     return true
   }
 
-  /// Opens a source of binaries; which of them it must have depends on the hosts.
+  /// Checks only that an artifact source is readable, because the needed binaries depend on the
+  /// hosts.
   private mutating func checkSource(_ path: String, isDirectory: Bool) {
     if skips(path) { return }
     var status = stat()

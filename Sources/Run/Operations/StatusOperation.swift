@@ -55,17 +55,18 @@ package struct StatusOperation: Sendable {
     try EvidenceReader(session.stateReader, limit: limit)
   }
 
-  /// --timeout is for whole stages, and far too long for one answer.
+  /// The time limit of one request: a fraction of `--timeout`, which is meant for whole stages.
   private var limit: Duration { session.minimumTimeout.limit(.seconds(180)) / 36 }
 
   /// Returns the findings that explain a failed run or check; none if they cannot be read.
   package func findings(explaining error: String, ofUp: Bool = false) async -> [Finding] {
     guard var evidence = try? await read().evidence else { return [] }
-    // An `up` that has left nothing to do has repaired all that it can.
+    // If `up` has applied all its changes, running it again would not repair any host.
     if ofUp, (try? session.state.read())?.unfinishedRun == nil {
       evidence.unrepaired = Set(evidence.hosts.map(\.name) + [nil])
     }
-    // Other operations are unfinished because of the error, and do not change the remedies.
+    // Only an unfinished restore affects the remedies. Other operations are just unfinished because
+    // of this error.
     evidence.unfinished = ((try? session.unfinishedOperations()) ?? []).filter(\.isRestore)
     try? await reader().addPlan(to: &evidence)
     return evidence.findings.explaining(error)
@@ -74,7 +75,7 @@ package struct StatusOperation: Sendable {
   private func read() async throws -> (evidence: Evidence, nodes: [String: NodeStatus]) {
     var found = try await reader().read(withProbes: true)
     if let record = try? session.state.read(), let hosts = record.unfinishedRun?.failedHosts {
-      // A wait for all nodes names none of them.
+      // The list is empty if a wait for all nodes failed, so assume all changed workers.
       found.evidence.unrepaired = hosts.isEmpty ? Set(record.changedWorkers + [nil]) : Set(hosts)
     }
     if session.state.hasJustFailedChecks {
@@ -115,7 +116,9 @@ package struct StatusOperation: Sendable {
     return ReleaseStatus(version, newestPatch: newest)
   }
 
-  /// With a state directory from before a rotation or a recovery, all servers look broken.
+  /// Returns an error if the servers no longer trust the CA of this state directory.
+  ///
+  /// With a directory from before a rotation or a recovery, all servers would just look broken.
   private func outdatedKeys(_ hosts: [HostEvidence]) async throws -> Failure? {
     guard session.state.hasAuthorities,
       let keys = try? await session.stateReader.store.load(cluster: session.cluster).bundle

@@ -41,7 +41,7 @@ package struct UserDataOperation: Sendable {
     let userFiles = try UserFiles(reading: cluster.namedFiles)
     var facts = try session.state.facts()
     for host in cluster.hosts { facts[host.name] = facts[host.name] ?? given }
-    // Like `up`, this asks EKS for its present release, which no earlier run knows.
+    // Like `up`, discover the cluster again: the record does not have its current EKS version.
     let membership = try await session.stateReader.discovery.membership(facts)
     if let fault = EKSChecks.newerWorkers(membership) { throw fault }
     var sources: [Architecture: UserData.BinarySource] = [:]

@@ -19,9 +19,10 @@ struct CertificateChecks: Sendable {
   let pki: PKIBundle
   let retries: RetryWindow
 
-  /// Whether so little time is left that a certificate fails the check, before it stops working.
+  /// Whether a certificate is close enough to expiry to fail the check.
   ///
-  /// That is a week; or half of the time for its renewal, if that is less.
+  /// The threshold is a week, or a sixth of its lifetime (half of the renewal window) if that is
+  /// shorter.
   static func isEnding(from start: Date, to end: Date, at now: Date) -> Bool {
     end.timeIntervalSince(now) < min(7 * 86_400, end.timeIntervalSince(start) / 6)
   }

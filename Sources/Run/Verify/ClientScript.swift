@@ -96,23 +96,25 @@ struct ClientScript {
     tests.append("\(open); \(closed.joined())wait")
   }
 
-  /// Resolves a name outside the cluster, only once, because many clusters cannot.
+  /// Resolves a name outside the cluster, without retries, because many clusters cannot resolve
+  /// one.
   ///
-  /// Without a `server`, the pod asks its own.
+  /// Without a `server`, the pod uses its default name server.
   mutating func resolveOutside(at server: IPAddress? = nil) {
     let query = report(.outside, tries: 1, "ask_udp", NameQuery.outside)
     tests.append(query + (server.map { " \($0)" } ?? ""))
   }
 
-  /// Asks the cluster's DNS, and connects to the servers by the name of their service.
+  /// Queries the cluster's DNS, and connects to the servers by the name of their Service.
   ///
-  /// A query may come before its new record. The server then denies the name for `cacheSeconds`.
+  /// A query may arrive before the new record exists. The server then caches the negative answer
+  /// for `cacheSeconds`.
   mutating func resolve(
     _ queries: [NameQuery],
     in network: NetworkSpec,
     cacheSeconds: Int = DNSSpec.cacheSeconds
   ) {
-    // A record gets as much time as the other tests, which pause for half a second after a try.
+    // Allow the cache time plus the retry time of the other tests, which is half a second a try.
     let seconds = tries / 2 + cacheSeconds
     let server = network.dnsServiceAddress.description
     // AAAA and A in octal (RFC 3596, 2.1).

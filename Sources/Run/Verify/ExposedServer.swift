@@ -17,10 +17,10 @@ struct ExposedServer: Sendable {
 
   private var services: String { "/api/v1/namespaces/\(pods.namespace)/services" }
 
-  /// Runs `body` while the server has a service with these settings.
+  /// Runs `body` while a Service with these settings exposes the server.
   ///
-  /// The service is deleted at once, because a namespace takes some seconds to end. If the run is
-  /// killed, the kubelet stops the server.
+  /// The Service is deleted right afterwards, because deleting the namespace takes some seconds. If
+  /// the run is killed, the pod's `activeDeadlineSeconds` stops the server.
   func serve(
     on node: String,
     settings: JSONValue = [:],

@@ -44,7 +44,8 @@ struct HandlerChecks: Sendable {
             }
             let kernel = Kernel(log: log)
             let detail = try KernelComparison(pod: kernel, host: usual).check(handler)
-            // A host that is a container reports another boot ID than its pods see.
+            // Use the boot ID of the default runtime's pod as the reference. A host that is itself
+            // a container reports another boot ID than its pods see.
             if handler == nil { usual.bootID = kernel.bootID }
             return detail
           }

@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// Compares what a node's host has with what its pods get.
+/// Checks a node's host ports and DNS forwarding from the host's facts, without test pods.
 struct HostChecks {
   let host: HostSpec
   let facts: HostFacts
@@ -28,11 +28,14 @@ struct HostChecks {
     }
   }
 
-  /// No test pod can find this: only the user knows the names that a private server has.
+  /// Returns a failed check if the host resolves names but CoreDNS has no upstream server.
+  ///
+  /// No test pod can detect this, because only the user knows which names a private DNS server has.
   private func names(_ corefile: String) -> Check? {
-    // A switch may have a local cache that knows no other server.
+    // Skip switches, whose resolver may be a local cache without an upstream server.
     guard facts.setup?.resolvesNames == true, host.profile(by: facts) != .eos else { return nil }
-    // The first block is for all names. `proxy` is the previous name of `forward`.
+    // Read the Corefile's first block, which covers all names. `proxy` is the old name of
+    // `forward`.
     let plugins = corefile.split(separator: "\n").prefix { $0 != "}" }
       .compactMap { $0.split(whereSeparator: \.isWhitespace).first }
     guard Set(plugins).isDisjoint(with: ["forward", "proxy", "import"]) else { return nil }

@@ -65,7 +65,9 @@ struct IngressCheck: Sendable {
     }
   }
 
-  /// Returns the outermost address that the chart's values provide; nil if they provide none.
+  /// Returns Traefik's load balancer address, host port, node port or cluster IP, in that order.
+  ///
+  /// Returns nil if the chart's values expose none of them.
   private func findEntrance() async throws -> HTTPEndpoint? {
     let running = try await list("pods")
     let services = try await list("services")

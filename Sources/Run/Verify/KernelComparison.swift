@@ -29,7 +29,10 @@ struct KernelComparison {
   let pod: Kernel
   let host: Kernel
 
-  /// A virtual machine may boot the same release as its host, but it gets another boot ID.
+  /// Whether the pod runs on the host's kernel.
+  ///
+  /// Boot IDs decide if both are known, because a virtual machine may boot the same release as its
+  /// host.
   private var isShared: Bool {
     guard let own = pod.bootID, let hosts = host.bootID else { return pod.release == host.release }
     return own == hosts

@@ -30,7 +30,8 @@ struct LoadBalancerCheck: Sendable {
       let taken = try await pods.clients.withAnyAPI { api in
         try await api.list("/api/v1/services") { ExposedServer.addresses(of: $0) }
       }
-      // MetalLB's own choice could be from another pool. A random one avoids other new services.
+      // Request an address explicitly, because MetalLB might pick one from another pool. A random
+      // one is unlikely to collide with other new Services.
       guard let address = Self.free(in: pool, taken: Set(taken.joined())).randomElement() else {
         return "not tried: addons.loadBalancer has no free address"
       }
@@ -48,7 +49,7 @@ struct LoadBalancerCheck: Sendable {
 
   /// Returns the first free addresses of each range.
   ///
-  /// A pool may be set to avoid those that end in 0 or 255.
+  /// Addresses that end in 0 or 255 are skipped, because a pool may be configured to avoid them.
   static func free(in pool: [ClosedRange<IPAddress>], taken: Set<IPAddress>) -> [IPAddress] {
     pool.flatMap { range -> [IPAddress] in
       let all = sequence(first: range.lowerBound) { (address: IPAddress) -> IPAddress? in

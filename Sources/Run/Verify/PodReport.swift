@@ -26,7 +26,7 @@ struct PodReport {
     case dial
     /// Connects to etcd on a host, which must fail.
     case etcd(host: String)
-    /// Asks the host's network for a LoadBalancer address.
+    /// Sends ARP requests for a LoadBalancer address on the host's network.
     case arp
     /// Sends a request to the ingress controller; the answer is its HTTP status.
     case ingress

@@ -6,9 +6,9 @@ import Values
 
 /// Checks that pods on other nodes see a pod's own address, as Kubernetes' network model demands.
 ///
-/// Behind source NAT, connections work, but allow lists, access logs and clustered databases get the
-/// address of a node. That fails the check only with a pod network of ours: `up` cannot change another
-/// one, whose owner may have chosen it.
+/// Behind source NAT, connections work, but allow lists, access logs and clustered databases get
+/// the address of a node. That fails the check only if Kubewright manages the pod network. In any
+/// other network, the NAT may be intentional, and `up` cannot change it.
 struct SourceAddressCheck {
   let cluster: ClusterSpec
   /// The addresses of the client pod, or why they are not known.

@@ -36,9 +36,10 @@ struct TestNamespaces {
       && UInt32(name.trimmingPrefix(TestPods.namespacePrefix), radix: 16) != nil
   }
 
-  /// Finalizes an empty namespace; returns false if it is not yet.
+  /// Removes the finalizers of an empty namespace; returns false if it is not empty yet.
   ///
-  /// Kubernetes would wait for the API that is down, in which no test has created anything.
+  /// Kubernetes would otherwise wait for the unavailable APIService, although no test has created
+  /// objects in that API.
   private func release(_ path: String) async throws -> Bool {
     guard let namespace = try await api.get(path) else { return true }
     guard Self.has(namespace, "NamespaceContentRemaining", "False"),

@@ -7,7 +7,9 @@ struct TestPod {
   var name: String
   /// The node; if nil, the scheduler chooses one of `candidates`.
   var node: String?
-  /// The pod tolerates all taints, so the scheduler would also take a node that does not answer.
+  /// The nodes that the scheduler may choose from.
+  ///
+  /// The pod tolerates all taints, so without this list it could land on an unreachable node.
   var candidates: [String] = []
   var script: String
   var isHostNetwork = false
@@ -67,7 +69,7 @@ struct TestPod {
     ])
   }
 
-  /// A term can name only one node, and one of the terms must match.
+  /// A node affinity with one term for each candidate, because `matchFields` takes only one name.
   private var affinity: JSONValue {
     let terms = candidates.prefix(Self.mostCandidates).map { name -> JSONValue in
       let field: JSONValue = ["key": "metadata.name", "operator": "In", "values": [.string(name)]]

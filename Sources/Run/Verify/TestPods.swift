@@ -17,10 +17,10 @@ struct TestPods: Sendable {
   /// How long a pull may fail; the kubelet tries again after 10 s.
   var pullTimeout = Duration.seconds(20)
 
-  /// Each pod gets at least `timeout` to be created, to start and to end.
+  /// Gives each pod `timeout`, but at least two minutes, to be created, to start and to end.
   ///
-  /// After a reboot, the controller manager first waits for the old leader's lease, and then for its
-  /// own caches. Emulated machines need some seconds to boot.
+  /// The minimum covers two delays. After a reboot, the controller manager waits for the old
+  /// leader's lease and then for its caches. Emulated machines need some seconds to boot.
   init(clients: ClusterClients, namespace: String, images: TestImages, timeout: Duration) {
     self.clients = clients
     self.namespace = namespace
@@ -32,7 +32,7 @@ struct TestPods: Sendable {
 
   func create(_ pod: TestPod) async throws {
     let (placed, image) = images.place(pod)
-    // The controller manager creates the namespace's service account after the namespace.
+    // Retry, because pods are rejected until the new namespace has its default ServiceAccount.
     try await retried {
       _ = try await clients.withAnyAPI {
         try await $0.create(placed.object(image: image), in: collection)
@@ -42,7 +42,7 @@ struct TestPods: Sendable {
 
   /// Waits until the pod runs and has an address, and returns its object.
   ///
-  /// The time for it starts at `created`, so that many pods that do not run cost it only once.
+  /// The timeout counts from `created`, so that the timeouts of many stuck pods do not add up.
   /// - Throws: `PullFailure` or `Failure`.
   func running(
     _ name: String,
@@ -83,7 +83,10 @@ struct TestPods: Sendable {
     pod["status"]?["containerStatuses"]?[0]?["state"]
   }
 
-  /// The phase follows the container's state by some seconds: the kubelet first stops the sandbox.
+  /// Whether the pod or its container has terminated.
+  ///
+  /// The pod's phase lags some seconds behind the container, because the kubelet first stops the
+  /// sandbox.
   private static func hasEnded(_ pod: JSONValue) -> Bool {
     ["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
       || state(of: pod)?["terminated"] != nil
@@ -135,7 +138,7 @@ struct TestPods: Sendable {
       }
       if clock.now > nextLook, let node = pod?["spec"]?["nodeName"]?.string {
         nextLook = clock.now + .seconds(5)
-        // The API notices only after 40 s that a node is gone.
+        // Recheck the node: it may have died earlier, because a dead node stays Ready for 40 s.
         guard try await clients.withAnyAPI({ try await $0.node(node)?.ready }) == true else {
           throw Failure(.step, "the pod \(name) is \(phase)", why: "\(node) is not Ready any more")
         }

@@ -6,8 +6,8 @@ import Values
 
 /// The NetworkPolicy that admits the traffic of test pods in a cluster that denies by default.
 ///
-/// Cilium and Calico have such policies for all namespaces. The checks continue if the API server
-/// rejects this policy, because most clusters do not need it.
+/// Cilium and Calico support cluster-wide default-deny policies. The checks continue if the API
+/// server rejects this policy, because most clusters do not need it.
 struct TestTraffic {
   let pods: TestPods
 
@@ -27,7 +27,8 @@ struct TestTraffic {
     } catch is Failure {}
   }
 
-  /// Leaves the test servers to the policy that `PolicyChecks` tries.
+  /// Excludes the test servers from this allow-all policy, so that `PolicyChecks` can restrict
+  /// them.
   func excludeServers() async throws {
     let others: JSONValue = [
       "key": .string(TestPod.label), "operator": "NotIn", "values": ["server"],

@@ -28,7 +28,8 @@ struct VirtualIPCheck: Sendable {
           isTransient: true
         )
       }
-      // This machine may have no route there. Clouds drop the traffic between their machines.
+      // Connect from another control plane host. This machine may have no route to the virtual IP,
+      // and only traffic between hosts reveals a cloud network that drops it.
       let client = cluster.hosts.first { $0.name != holder && servers.contains($0.name) }?.name
       do {
         let way = try await clients.forwards.address(cluster.clientAddress, from: client ?? holder)

@@ -10,7 +10,7 @@ struct WorkloadChecks: Sendable {
   let cluster: ClusterSpec
   let pods: TestPods
 
-  /// The workers that run pods: first those whose nodes are Ready, then those with a server.
+  /// The workers under test: initially all Ready ones, and later only those whose server pod runs.
   private(set) var workers: [HostSpec]
 
   /// The name server that each host asks, which may not be the one that its pods get.
@@ -272,7 +272,7 @@ struct WorkloadChecks: Sendable {
   ) async throws -> ([Check], PodReport?) {
     do {
       var report: PodReport = try await pods.report(of: name)
-      // Without the partner's results, only its own checks fail.
+      // If the partner's log is unreadable, continue, so that only the partner's checks fail.
       if let partner, report.isWhole, let more = try? await pods.report(of: partner) {
         report = report.adding(more)
       }
@@ -313,10 +313,10 @@ struct WorkloadChecks: Sendable {
     )
   }
 
-  /// The hosts whose etcd no pod reaches.
+  /// The etcd hosts that pods must not be able to reach.
   ///
-  /// In a pod network of the user, the addresses of pods are unknown, so no rule can keep them
-  /// away.
+  /// Empty with a user-installed pod network, where pod addresses are unknown and no firewall rule
+  /// can block them.
   private var guarded: [HostSpec] {
     cluster.network.podNetwork == nil ? [] : cluster.hosts(with: .etcd)
   }

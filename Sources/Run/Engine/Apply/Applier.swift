@@ -14,16 +14,19 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Runs steps, one after the other.
+/// Runs the steps of a plan in order.
 ///
-/// It decides nothing: the findings only supply contents and clients.
+/// The planner has made all decisions. The `ObservedCluster` only supplies the contents to write
+/// and the API clients.
 package struct Applier: Sendable {
   private let found: ObservedCluster
   private let fleet: Fleet
   private let stateReader: StateReader
   package let journal: Journal
   package let healthCheck: HealthCheck
-  /// False for a run that waits for no rollout, and so leaves no wait to the next run.
+  /// Whether to record changed workloads as pending, so that the next run resumes waiting for them.
+  ///
+  /// False for a run that does not wait for rollouts.
   package var recordsRollouts: Bool = true
 
   /// `timeout` is the time limit of each wait.
@@ -70,8 +73,8 @@ package struct Applier: Sendable {
   /// - Throws: `Failure`, `Failures` or `ApplicationFailures`; the next run continues where this one stopped.
   package func run(_ steps: [Step]) async throws {
     var noted = HealthBaselines()
-    // Members of archives get their digests when they arrive, and the configuration hashes of units
-    // need them.
+    // The digest of a binary from an archive is known only after delivery. `sendBinaries` updates
+    // these states, because the configuration hashes of units include the digests.
     var states: [HostState] = observedState.hosts
     let lastWait = steps.lastIndex { $0.action == .wait(.nodesFollow) } ?? 0
     let turns: [Int: BatchPosition] = BatchPosition.all(in: steps)
@@ -92,7 +95,7 @@ package struct Applier: Sendable {
           throw await classified(error)
         }
       }
-      // Only `downloadAhead` is left, which comes after the last `sendBinaries`.
+      // Any remaining task is from `downloadAhead`, which comes after the last `sendBinaries`.
       if !downloads.isEmpty {
         await healthCheck.events(.phase("finish the next upgrade's downloads"))
       }
@@ -100,7 +103,9 @@ package struct Applier: Sendable {
     }
   }
 
-  /// Hosts depend on the pod network, so its failure is not an application failure.
+  /// Wraps the error of an add-on, manifest or chart in `ApplicationFailures` if work can continue.
+  ///
+  /// Hosts depend on the pod network, so the error is returned unchanged if that network is down.
   private func classified(_ error: any Error) async -> any Error {
     let failures: [Failure] = Failures(in: error).failures
     guard !failures.isEmpty,
@@ -172,7 +177,7 @@ package struct Applier: Sendable {
       await events(.stageBegan(stage, hosts: hosts, steps: changes))
       await journal.add(.stage, stage: stage.rawValue)
     case .record(let milestone):
-      // The next run deletes a node that this one could not.
+      // If a host's Node could not be deleted, keep its record so that the next run tries again.
       try found.record(milestone, hosts.filter { !noted.undeleted.contains($0) }, in: state)
       try await state.share()
       if [.applied, .restored, .renewed, .admitted].contains(milestone) {
@@ -184,7 +189,7 @@ package struct Applier: Sendable {
       let missing = try await delivery.missing(binaries)
       downloads.addTask { try await delivery.download(missing) }
     case .downloadAhead(let binaries):
-      // The next plan gets the binaries that have not arrived, and reports why.
+      // Failures are silent here: the next plan retries missing binaries and reports the errors.
       let delivery = makeDelivery(resolved, events: { _ in })
       let missing = (try? await delivery.missing(among: binaries)) ?? binaries
       downloads.addTask { try await delivery.download(missing) }
@@ -218,7 +223,8 @@ package struct Applier: Sendable {
       do { noted.nodes.formUnion(try await drainer.run(drain)) } catch let failure as Failure
         where failure.kind == .deadline && drain.nodes.values.contains(.rebuild)
       {
-        // Otherwise every later `up` would fail at the same disruption budget.
+        // Cancel the recorded rebuild. Otherwise every later `up` would resume it and fail at the
+        // same disruption budget.
         try state.update { $0.setRebuilds { $0.subtracting(hosts) } }
         throw failure
       }
@@ -280,8 +286,8 @@ package struct Applier: Sendable {
     case .restore(let step): try await restorer.run(step, on: hosts)
     case .endRestore:
       try await restorer.end(on: hosts)
-      // Unless it was undone, the restore has applied the spec to the hosts. It does not undo a
-      // reboot.
+      // Unless it was undone, the restore has applied the spec to the hosts, so their health
+      // baselines are obsolete. Baselines of reboots stay, because a restore cannot undo a reboot.
       if let restore = observedState.restore, restore.phase != .stopped {
         try hostHealthCheck.forget(
           observedState.baselines.filter { $0.value.change != .reboot }.map(\.key)
@@ -314,7 +320,10 @@ package struct Applier: Sendable {
 
   private var objects: ObjectApplier { ObjectApplier(reader: found.objects) }
 
-  /// A repeated run waits for the same workloads, although they no longer differ from the spec.
+  /// Updates the record of workloads whose rollout has not finished.
+  ///
+  /// The next run needs the record to resume the wait, because these workloads already match the
+  /// spec.
   private func setPendingRollouts(_ change: (Set<String>) -> Set<String>) async throws {
     let pending: [String] = try state.read().pendingRollouts ?? []
     let next: [String] = change(Set(pending)).sorted()

@@ -65,7 +65,9 @@ struct HostChanger: Sendable {
     try await tolerateFailedScripts(outcomes)
   }
 
-  /// A broken disk must not hold up other hosts; the next change on that host reports the error
+  /// Turns failed scripts and errors of skipped hosts into warnings, and throws any other failure.
+  ///
+  /// A broken disk must not hold up other hosts. The next change on that host reports the error
   /// again.
   private func tolerateFailedScripts(_ outcomes: Fleet.Outcomes<Void>) async throws {
     let failures: [Failure] = outcomes.failures().sorted { $0.key < $1.key }.map(\.value)
@@ -74,10 +76,11 @@ struct HostChanger: Sendable {
     for failure in failures { await events(.note("warning: \(failure)")) }
   }
 
-  /// The snapshot from before the whole upgrade stays longer than others, even after an
-  /// interruption.
+  /// Takes an etcd snapshot before an upgrade to `release`, or before an adoption if that is nil.
   ///
-  /// Until an upgrade `hasBegun` to change servers, the snapshots of earlier attempts lack later writes.
+  /// The pre-upgrade snapshot is kept longer than other snapshots, even if the upgrade is
+  /// interrupted. If no server has been changed yet (`hasBegun` is false), the snapshot of an
+  /// earlier attempt is moved aside, because it lacks the writes since then.
   func saveEtcd(on hosts: [String], before release: KubernetesVersion?, hasBegun: Bool) async throws
   {
     let isMixed: Bool = Set((observedState.running?.releases ?? [:]).values.map(\.minor)).count > 1
@@ -171,13 +174,13 @@ struct HostChanger: Sendable {
     )
   }
 
-  /// The remedy for a member that cannot start, because it left etcd while its disk was away.
+  /// Returns the remedy for an etcd member that was removed while its disk was unavailable.
   private func advice(for host: String) -> Remedy {
     if let advice = observedState.etcd?.advice { return "; \(advice)" }
     let start = "; if the log says that the member was removed, "
     let reset: Remedy = "run \(.resetHost(host)) first: it rejoins without data"
     if observedState.names(with: .etcd).count > 1 { return "\(start)\(reset)" }
-    // `reset` asks only hosts with the role to remove a member.
+    // `reset` sends the member removal only to hosts that have the etcd role in the spec.
     guard let other = observedState.etcd?.retiring.first?.name else { return "" }
     return "\(start)\(.giveEtcdRole([other])) in the spec for now, and \(reset)"
   }

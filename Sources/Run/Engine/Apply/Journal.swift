@@ -74,7 +74,7 @@ package actor Journal {
     subject: String? = nil,
     detail: String? = nil
   ) {
-    // The file's existence means that hosts were changed, which a result alone does not show.
+    // The file's existence signals that hosts were changed, so a final result must not create it.
     let creation: Int32 = [.succeeded, .failed].contains(event) ? 0 : O_CREAT
     let descriptor = open(path, O_WRONLY | creation | O_APPEND | O_NOFOLLOW | O_CLOEXEC, 0o600)
     guard descriptor >= 0 else { return }

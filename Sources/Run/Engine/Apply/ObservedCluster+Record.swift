@@ -11,7 +11,7 @@ extension ObservedCluster {
     case .agreed, .unchanged:
       try state.create()
       for (host, var facts) in observedState.facts {
-        // This run may change the identity, and only a probe can tell which machine a host is.
+        // Omit the machine's identity: this run may change it, so it must always come from a probe.
         facts.identity = nil
         try state.record(facts, of: host)
       }

@@ -48,7 +48,7 @@ struct Remover: Sendable {
     }
   }
 
-  /// Deletes the node of `machine`, but not one that another machine with the same name has now.
+  /// Deletes a Node, unless its provider ID shows that it now belongs to another instance.
   static func delete(_ name: String, of machine: String?, _ api: KubernetesAPI) async throws
     -> String
   {
@@ -68,9 +68,10 @@ struct Remover: Sendable {
     return machine == nil ? "its node is deleted" : "its node \(name) is deleted"
   }
 
-  /// Deletes the other nodes as soon as no kubelet serves them.
+  /// Deletes each Node that is not in `hosts` as soon as it is no longer Ready.
   ///
-  /// After 90 s the controller manager has found all that are gone, so those that are Ready stay.
+  /// The controller manager notices a missing kubelet within 90 s. Nodes that are still Ready by
+  /// then are alive, and are kept.
   func deleteNodes(except hosts: [String], timeout: Duration) async throws {
     let poll = Poll(until: "the lost nodes are known", timeout: min(timeout, .seconds(90)), events)
     while true {

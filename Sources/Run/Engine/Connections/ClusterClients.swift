@@ -49,7 +49,7 @@ package struct ClusterClients: Sendable {
     login = .tokens(eks)
   }
 
-  /// Clients that reach nothing, for this reason.
+  /// Creates clients whose every request fails as unreachable, with the text of `failure`.
   init(cluster: ClusterSpec, unavailable failure: Failure) {
     self.cluster = cluster
     forwards = PortForwards(fleet: Fleet(members: []))

@@ -15,9 +15,9 @@ enum DirectPorts {
 
   @TaskLocal private static var accepting: Accepting?
 
-  /// Runs `body`, and meanwhile tries the ports of etcd and the API on `hosts`.
+  /// Runs `body` while probing the etcd and API server ports of `hosts` in the background.
   ///
-  /// A port that accepts counts as open until `body` ends, so `body` must change no host.
+  /// Open ports are cached until `body` returns, so `body` must not change any host.
   static func trying<Result: Sendable>(
     _ hosts: [HostSpec],
     apiPort: Int,
@@ -40,7 +40,8 @@ enum DirectPorts {
     let key = "\(address):\(port)"
     let known = accepting ?? Accepting()
     if known.ports.withLock({ $0.contains(key) }) { return .accepted }
-    // The attempt blocks. On Linux, the global queue shares one thread per core with all tasks.
+    // The connection attempt blocks, so it gets its own queue. On Linux, the global queue has one
+    // thread per core and shares them with all Swift tasks.
     let found: Response = await withCheckedContinuation { caller in
       DispatchQueue(label: key).async {
         caller.resume(returning: Self.attempt(address, port: port))

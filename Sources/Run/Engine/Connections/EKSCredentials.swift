@@ -177,12 +177,13 @@ extension EKSSpec {
     ]
     for case (let name, let url?) in urls {
       environment[name] = url
-      // The spec's endpoints apply even if this setting disables those of profiles.
+      // If true, this variable would disable the spec's endpoints along with those of AWS profiles.
       environment["AWS_IGNORE_CONFIGURED_ENDPOINT_URLS"] = "false"
     }
     var options = AWSContext.Options(region: self.region ?? region)
     options.metadata.allowsVersion1 = instanceMetadata == .any
-    // If this machine is an instance, its metadata service has been up for a long time.
+    // A short timeout is enough: if this machine is an instance, its metadata service started long
+    // ago.
     options.metadata.totalTimeout = .seconds(2)
     return try await AWSContext.with(options, environment: environment, body)
   }

@@ -23,26 +23,32 @@ extension Fleet.Member {
     Self(
       spec: spec,
       transport: GuardedTransport(inner: transport, expected: expected),
-      // A scripted host is recreated, with this transport.
+      // With nil, `Member` creates a new `ScriptedHost` that uses the guarded transport.
       access: access is ScriptedHost ? nil : access
     )
   }
 }
 
 extension StateReader {
-  /// Returns the connections for a command that probes no host: they check the owner and the name.
+  /// Returns guarded connections for a command that does not probe hosts.
+  ///
+  /// Before each script, they check that the machine belongs to this cluster under the expected
+  /// host name.
   package func guardedFleet() -> Fleet {
     fleet.guarded(
       by: ObservedState(cluster, record: ObservedState.Record(directory: state.path, owner: owner))
     )
   }
 
-  /// Returns a connection that checks only the owner.
+  /// Returns a connection that checks which cluster owns the machine, but not which host it is.
   package func owned(_ member: Fleet.Member) -> Fleet.Member {
     member.guarded(by: HostGuard(cluster: cluster.name, owner: owner, machine: .any))
   }
 
-  /// nil without a CA, or with a damaged one: loading the credentials reports that.
+  /// The CA digest that marks a host as belonging to this cluster.
+  ///
+  /// It is nil if the CA is missing or damaged. That error is reported when the credentials are
+  /// loaded.
   var owner: Digest? { cluster.manages(.keys) ? try? store.owner() : nil }
 }
 
@@ -62,7 +68,9 @@ extension ScriptResult {
   }
 }
 
-/// Uploads need no check of their own: a script comes before each, and another one uses the file.
+/// A transport that runs the `HostGuard` check before every script.
+///
+/// Uploads are not checked: a checked script precedes each upload, and another one uses the file.
 private struct GuardedTransport: Transport {
   let inner: any Transport
   let expected: HostGuard

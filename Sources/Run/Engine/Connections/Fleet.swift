@@ -12,7 +12,7 @@ package struct Fleet: Sendable {
     package let transport: any Transport
     package let access: any HostAccess
 
-    /// `access` is nil for hosts that run scripts.
+    /// Creates a member; if `access` is nil, operations run as shell scripts over `transport`.
     package init(spec: HostSpec, transport: any Transport, access: (any HostAccess)? = nil) {
       self.spec = spec
       self.transport = transport

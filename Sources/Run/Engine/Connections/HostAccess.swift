@@ -10,7 +10,7 @@ package import Values
 
 /// The operations that a run performs on one host.
 ///
-/// `ScriptedHost` sends scripts. Simulated hosts answer by themselves.
+/// `ScriptedHost` implements them with shell scripts. Simulated hosts implement them directly.
 package protocol HostAccess: Sendable {
   /// Reads the host's facts and its manifest.
   func probe() async throws -> ProbeResult
@@ -74,7 +74,7 @@ struct ScriptedHost: HostAccess {
   func probe() async throws -> ProbeResult {
     let asked = Probe.clock()
     let result = try await read(Probe.script())
-    // A run can leave this host out, like one that does not answer at all.
+    // Throw `.deadline`, so that a run can skip this host like one that does not answer at all.
     guard result.exitCode != Probe.silentSystemd else {
       throw Failure(
         .deadline,
@@ -94,7 +94,7 @@ struct ScriptedHost: HostAccess {
       )
     }
     let probe: ProbeResult = try Probe.parse(result.standardOutput, asked: asked)
-    // Without its manifest and its data, the switch would look like a new machine.
+    // The image holds the manifest and data. Unmounted, the switch would look like a new machine.
     guard probe.facts.flash?.home != .unmountedImage else {
       throw Failure(
         .deadline,

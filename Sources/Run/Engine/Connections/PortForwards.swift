@@ -34,11 +34,12 @@ package actor PortForwards {
     return "127.0.0.1:\(try await member.transport.forward(to: target.host, port: target.port))"
   }
 
-  /// Whether this machine reaches a port without SSH.
+  /// Returns whether this machine reaches a port without SSH.
   ///
-  /// A refused connection usually shows that packets reach the host. But firewalls do not open
-  /// etcd's port for this machine: there, the firewall may be refusing it, and this run may close
-  /// an open port.
+  /// A refused connection usually counts as reachable, because packets got to the host. etcd's
+  /// ports are the exception, since host firewalls do not open them for this machine. A refusal
+  /// there may come from the firewall. An accepted connection is not cached, because this run may
+  /// close the port.
   private func reaches(_ address: String, port: Int) async -> Bool {
     let key = "\(address):\(port)"
     if let known = isDirect[key] { return known }

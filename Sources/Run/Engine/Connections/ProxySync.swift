@@ -38,8 +38,8 @@ package enum ProxySync: Sendable, Equatable {
       if let time = value("last_timestamp_seconds" + label) ?? value("last_timestamp_seconds") {
         return time > 0
       }
-      // The oldest releases only count attempts. The first attempt gives up because services or
-      // endpoints are missing.
+      // The oldest releases only count sync attempts. Require two, because the first attempt gives
+      // up while Services or Endpoints are still missing.
       return (value("latency_microseconds_count") ?? 0) >= 2
     }
     // The userspace mode has no such metrics.

@@ -22,7 +22,7 @@ package struct ServiceStart: Sendable, Equatable {
     self.age = age
   }
 
-  /// Whether a report at this time may be from the previous process as well as from the new one.
+  /// Whether a node status with this timestamp could be from either the old or the new process.
   func mayFollow(report time: String) -> Bool {
     time >= earliest && time.prefix(Self.wholeSeconds) <= latest.prefix(Self.wholeSeconds)
   }

@@ -19,7 +19,7 @@ package final class SlowHosts: Sendable {
   private let hasQueue: @Sendable () async -> Bool
   private let names: Mutex<Set<String>> = Mutex([])
 
-  /// Each of `hosts` may keep others waiting for `limit`.
+  /// Creates a watcher that interrupts any of `hosts` once it has kept others waiting for `limit`.
   ///
   /// `hasQueue` returns whether machines outside the run are waiting.
   package init(

@@ -6,9 +6,10 @@ package import Transport
 import Values
 
 extension Transport {
-  /// How long to wait for the script of another run.
+  /// How long to wait for the script of another run to release the host's lock.
   ///
-  /// A script whose connection broke ends at its next output, which may take a long step.
+  /// A script that lost its SSH connection exits only at its next output, which may follow a long
+  /// step.
   private var lockLimit: Duration { minimumTimeout.limit(.seconds(120)) }
 
   /// Runs a script that changes the host, after those of other runs have ended.

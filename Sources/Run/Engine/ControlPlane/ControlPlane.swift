@@ -46,7 +46,7 @@ package struct HostCredentials {
 
 /// The sources from which a control plane is read.
 package enum ControlPlaneSource: Sendable, Equatable {
-  /// The state directory and the facts of hosts; missing credentials are drafted.
+  /// The state directory and the facts of hosts; missing credentials are generated but not saved.
   case draft(Intent)
   /// Like `draft`, and also the running cluster.
   case live(Intent)

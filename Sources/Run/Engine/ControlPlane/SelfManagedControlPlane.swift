@@ -40,7 +40,7 @@ struct SelfManagedControlPlane: ControlPlane {
   {
     if case .live = source { await stateReader.events(.phase("credentials")) }
     let credentials = try await stateReader.store.draft(cluster: stateReader.cluster)
-    // Each request would wait for a server that does not answer.
+    // Use only working hosts. Otherwise each request would wait for an unresponsive server.
     let found = Self(credentials, asking: hosts.working, stateReader)
     var observedState: ObservedState = hosts.with(found.keys)
     for warning in credentials.warnings { await stateReader.events(.note("warning: \(warning)")) }
@@ -78,7 +78,10 @@ struct SelfManagedControlPlane: ControlPlane {
     return keys
   }
 
-  /// A lost CA cannot renew an expired certificate either.
+  /// Returns whether a CA has expired.
+  ///
+  /// A lost CA with an expired API server certificate counts too, because it cannot renew that
+  /// certificate.
   private func hasExpiredCA(_ observedState: ObservedState) throws -> Bool {
     try !stateReader.store.expiredAuthorities(isReplaced: true).isEmpty
       || observedState.recovery == .trusting
@@ -129,7 +132,7 @@ extension ObservedState {
     let recorded = isInstalled || record.etcd.isFormed ? record.podSubnets : [:]
     let present = Set(cluster.hosts.map(\.name) + (running?.nodes ?? []).map(\.name))
     let gone = running?.nodes == nil ? [] : recorded.keys.sorted().filter { !present.contains($0) }
-    // Recorded hosts lose their subnets last, because their machines may come back.
+    // The subnets of recorded hosts are reassigned last, because their machines may come back.
     let known = Set(record.hosts.map(\.name))
     // While no API server answers, the recorded nodes keep their routes.
     let last: [RunningCluster.Node] = (isInstalled ? record.otherNodes : []).map {

@@ -8,9 +8,9 @@ import Values
 
 /// Fills the caches of hosts with the binaries that they lack.
 ///
-/// Hosts download what they can. Of the rest, each binary is uploaded once, and other hosts copy it.
-/// What has not arrived by then is uploaded to each host. Hosts verify every file by its digest.
-/// Copies and uploads are verified only by digests that this machine knows.
+/// First, hosts download what they can. Each remaining binary is uploaded to one host (the relay),
+/// and the others copy it from there. Anything still missing is uploaded to each host. Hosts verify
+/// every file by its digest. For copies and uploads, the digest always comes from this machine.
 struct BinaryDelivery: Sendable {
   let cluster: ClusterSpec
   let fleet: Fleet
@@ -21,7 +21,7 @@ struct BinaryDelivery: Sendable {
   let desired: @Sendable (String) -> [Resource]
   /// The binaries of the next upgrade, which the caches keep too.
   var next: Binaries = [:]
-  /// The hosts whose packet filter drops the connections of a relay.
+  /// The network switches, which cannot use relays because their packet filter drops the traffic.
   var switches: Set<String> = []
 
   /// The binaries of each host.
@@ -199,7 +199,8 @@ extension Binary {
     for case .unpacked(let key, let found, let bytes, let start) in reports where key == member.key
     {
       if member.isKnown { return found == digest ? self : nil }
-      // This machine then fetches the archive, and says what is wrong with the file.
+      // Treat a wrong architecture as a failed download. This machine then fetches the archive
+      // itself and reports what is wrong with the file.
       guard ArtifactStore.architecture(ofBinary: start) == member.architecture else { return nil }
       var binary = self
       binary.digest = found

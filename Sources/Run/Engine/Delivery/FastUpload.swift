@@ -6,18 +6,19 @@ import Spec
 import Transport
 import Values
 
-/// Uploads whole binaries to hosts whose link is faster than packing and copying.
+/// Uploads binaries uncompressed if that is faster than compressing and relaying them.
 ///
-/// The upload of a host's largest binary measures its link, and ends when it falls behind. So a fast
-/// link carries nothing twice, and a slow one loses half a second and ssh's buffer of 2 MiB.
+/// The upload of a host's largest binary doubles as the speed test, and is cancelled if it is too
+/// slow. On a fast link the test costs nothing. On a slow link it wastes half a second and the 2
+/// MiB in ssh's buffer.
 struct FastUpload: Sendable {
   let fleet: Fleet
   let store: ArtifactStore
   let events: EventSink
 
-  /// Hosts are measured one at a time, because they share the link.
+  /// The largest number of hosts for which fast uploads are tried.
   ///
-  /// More of them would take too long.
+  /// Hosts share this machine's link and are measured one at a time, so more would take too long.
   private static let hostLimit = 8
   /// Bytes a second: about what gzip packs and unpacks, and what a relay sends over 1 Gbit/s.
   private static let packingSpeed = 40e6
@@ -38,7 +39,7 @@ struct FastUpload: Sendable {
       guard let largest = binaries.first, largest.size > PackedFile.pieceSize else { continue }
       let arrived = try await fleet.all(of: [host]) { member -> Bool in
         let pieces = try await PackedUpload.pieces(on: member)
-        // An upload that has begun in pieces continues.
+        // If an earlier run left pieces on the host, let `PackedUpload` resume that upload.
         if binaries.contains(where: { pieces.containsAny(of: $0.digest) }) { return false }
         return try await Self.send(largest, to: member, atLeast: speed)
       }
@@ -81,12 +82,12 @@ struct FastUpload: Sendable {
             mode: 0o600
           ) { sent in
             let due = Duration.seconds(Self.headStart + Double(sent) / speed)
-            // After the last byte, the host verifies the file.
+            // Do not cancel after the last byte: the host is only verifying the file by then.
             if sent < binary.size, Time.now - begin > due { delay.finish() }
           }
           return true
         } catch let failure as Failure where failure.kind != .unreachable {
-          // The upload in pieces follows, and reports a problem that lasts.
+          // Fall back to `PackedUpload`, which reports the error if it persists.
           return false
         }
       }

@@ -11,10 +11,10 @@ actor PackedUpload {
   private let store: ArtifactStore
   private let meter: TransferMeter
   private let events: EventSink
-  /// Hosts that need the same binary wait for the same packing.
+  /// The compression task of each binary, shared by all hosts that need it.
   private var packings: [String: Task<PackedFile, any Error>] = [:]
 
-  /// How many binaries are on their way to one host, so that round trips leave no gaps.
+  /// How many binaries are uploaded to one host at once, to hide round-trip latency.
   ///
   /// sshd allows ten sessions by default.
   private static let width = 3
@@ -67,7 +67,9 @@ actor PackedUpload {
     }
   }
 
-  /// `present` is nil for a binary that is uploaded unpacked.
+  /// Uploads one binary, skipping the pieces that are `present` on the host.
+  ///
+  /// If `present` is nil, the binary is uploaded whole and uncompressed.
   private func send(
     _ binary: Binary,
     to member: Fleet.Member,

@@ -51,11 +51,11 @@ struct RelayCopy: Sendable {
     let binaries = wanted.values.joined().filter { seen.insert($0.digest).inserted }
     let (starts, start) = AsyncStream<Start>.makeStream(bufferingPolicy: .bufferingOldest(1))
     return try await withThrowingTaskGroup(of: Void.self) { group in
-      // This also ends the script.
+      // Cancelling the tasks also stops the relay script on the source host.
       defer { group.cancelAll() }
       group.addTask {
         let script = Relay.serve(binaries, at: source.nodeIP, ports: ports)
-        // The details of an error may have the script's output, and so its key.
+        // Discard the error: it may quote the script's output, which contains the relay's key.
         let result = try? await transport.run(script: script, deadline: Self.lifetime) { line in
           guard let relay = Relay(line: line, address: source.nodeIP, ports: ports) else { return }
           start.yield(.listens(relay))

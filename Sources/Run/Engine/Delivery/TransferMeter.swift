@@ -10,7 +10,7 @@ package struct TransferProgress: Sendable, Equatable {
 
   package var way: Direction
   package var hosts: Int
-  /// Bytes of binaries, however well they are compressed.
+  /// The bytes transferred so far, counted at their uncompressed size.
   package var done: Int
   package var total: Int
 }
@@ -29,7 +29,7 @@ actor TransferMeter {
     progress = TransferProgress(way: way, hosts: totals.count, done: 0, total: total)
   }
 
-  /// Counts bytes that have arrived, and that are not a part of any later count.
+  /// Moves `bytes` from the host's in-progress count to its finished count.
   func finish(_ bytes: Int, of host: String) async {
     let (finished, unfinished) = counts[host] ?? (0, 0)
     await set((finished + bytes, max(0, unfinished - bytes)), of: host)

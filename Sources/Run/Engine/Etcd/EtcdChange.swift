@@ -72,7 +72,8 @@ package struct EtcdChange: Sendable {
       }
     case .free(.disarm):
       let fault = try await unlessDown { try await room(on: name)?.fault(on: name) }.flatMap(\.self)
-      // Even a little free space keeps the cluster working until the user provides more.
+      // Disarm the alarm before reporting that etcd is nearly full. Even a little free space keeps
+      // the cluster working until the user provides more.
       do { try await free(.disarm, step, EtcdQuota.remedy) } catch let failure as Failure {
         throw fault ?? failure
       }

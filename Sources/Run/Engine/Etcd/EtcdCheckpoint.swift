@@ -43,7 +43,9 @@ extension ClusterClients {
     }
   }
 
-  /// Returns nil for a member that cannot write, because its restart may be the repair.
+  /// Returns the minor version of the etcd member on `host`, or nil if the member is unhealthy.
+  ///
+  /// An unhealthy member cannot write a checkpoint, and the upcoming restart may repair it.
   private func workingMinor(on host: String) async throws -> Minor? {
     do {
       return try await withEtcd(of: host) { etcd in

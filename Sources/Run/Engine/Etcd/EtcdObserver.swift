@@ -19,7 +19,7 @@ package struct EtcdObserver: Sendable {
     self.fleet = fleet
   }
 
-  /// Only the answers of the current cluster's members count.
+  /// Reads the state of etcd, ignoring members whose data belongs to another etcd cluster.
   package func observe(
     _ facts: [String: HostFacts],
     _ clients: ClusterClients,
@@ -32,7 +32,7 @@ package struct EtcdObserver: Sendable {
     let known = try state.knownHosts()
     for host in cluster.hosts {
       guard let facts = facts[host.name] else { continue }
-      // A new worker may have somebody else's data.
+      // Ignore etcd data on a new worker, because it may belong to an unrelated installation.
       if host.roles.contains(.etcd) || facts.manifestCluster == cluster.name || !facts.holdsEtcdData
       {
         found.hasData[host.name] = facts.holdsEtcdData
@@ -93,8 +93,8 @@ package struct EtcdObserver: Sendable {
     }
   }
 
-  /// Reads the identity on the hosts that have data or the role.
-  /// - Throws: `Failures` if one does not answer.
+  /// Reads the etcd cluster ID on each host that has etcd data or the etcd role.
+  /// - Throws: `Failures` if a host does not answer.
   package func disks(_ facts: [String: HostFacts]) async throws -> [String: EtcdDisk] {
     let members = cluster.hosts(with: .etcd).map(\.name)
     let hosts = facts.filter { $1.holdsEtcdData || members.contains($0) }.keys.sorted()
@@ -103,7 +103,7 @@ package struct EtcdObserver: Sendable {
     }
   }
 
-  /// Says which members' hosts have the data of another cluster, as far as they answer.
+  /// Describes each reachable etcd host whose data belongs to another cluster, by host name.
   package func strays() async throws -> [String: String] {
     let disks = try await fleet.each(of: cluster.hosts(with: .etcd).map(\.name)) {
       try await Self.disk(of: $0, nil)

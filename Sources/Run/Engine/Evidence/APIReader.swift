@@ -29,7 +29,7 @@ struct APIReader: Sendable {
   let clients: ClusterClients
   let limit: Duration
 
-  /// Reads the named nodes, and everything else; the kubelets of some nodes are `running`.
+  /// Reads the nodes and the cluster-wide evidence; `running` names the nodes whose kubelet runs.
   func read(_ names: [String], running: Set<String>) async throws -> Reading {
     async let nodes = nodes(names, running: running)
     let cluster: ClusterSpec = clients.cluster
@@ -56,7 +56,8 @@ struct APIReader: Sendable {
     var reading = Reading(api: try await addons(pods))
     let known: Set<String> = Set(reading.api.addons.map(\.name))
     let renewals: [(String, Int)] = reading.take("leases", try await leases)
-    // This machine's clock may be ahead, and would make new objects look old.
+    // Cap the time at the latest Lease renewal. This machine's clock may be ahead, which would make
+    // new objects look old.
     let now: Timestamp = min(
       .now(),
       renewals.map { Timestamp(seconds: Int64($0.1)) }.max() ?? .now()
@@ -125,7 +126,9 @@ struct APIReader: Sendable {
     return reading
   }
 
-  /// An operator of EKS may be allowed to read nodes alone, and a long list may take too long.
+  /// Runs a read whose failure or timeout must not abort the diagnosis.
+  ///
+  /// On EKS, the user may only be allowed to read Nodes. Also, a long list may take too long.
   private func optional<Item: Sendable>(_ read: @escaping @Sendable () async throws -> [Item])
     async throws -> Response<[Item]>
   {
@@ -178,7 +181,7 @@ struct APIReader: Sendable {
       guard let service = try await get("services", hook.service, in: hook.namespace) else {
         return hook
       }
-      // Without a selector, its server is outside the cluster.
+      // A Service without a selector points to a webhook server outside the cluster.
       guard service["spec"]?["selector"] != nil else { return nil }
       let subsets =
         try await get("endpoints", hook.service, in: hook.namespace)?["subsets"]?.array ?? []

@@ -26,7 +26,7 @@ struct ChartCertificates: Sendable {
     "APIService": "apiregistration.k8s.io/v1",
   ]
 
-  /// Returns the first certificate of each release that is due.
+  /// Returns the certificate that expires first in each chart release, if it is due for renewal.
   func expiries() async throws -> [Expiry] {
     // A Secret without a key only lists trusted certificates.
     let secrets = try await members("Secret", "v1").filter { secret in
@@ -103,7 +103,8 @@ struct ChartCertificates: Sendable {
 
   private func remedy(for secrets: [APIObject], of release: String) async throws -> String {
     let replacement = "set a new certificate in the values of the chart \(release)"
-    // A deletion would also replace passwords, and `up` does not bring back a hook.
+    // Suggest deleting the Secrets only if they hold nothing but PEM data and are not Helm hooks. A
+    // deletion would also regenerate passwords, and `up` does not recreate a hook.
     let areDisposable = secrets.allSatisfy { secret in
       secret.hookEvents.isEmpty
         && Self.texts(secret).values.allSatisfy { $0.contains("-----BEGIN") }
@@ -135,7 +136,9 @@ struct ChartCertificates: Sendable {
     }
   }
 
-  /// Returns the first certificate of each key, unless an operator has written it.
+  /// Returns the first certificate under each key of the Secret that Kubewright manages.
+  ///
+  /// Keys that an in-cluster operator has written are skipped.
   private static func certificates(_ secret: APIObject) -> [String: CertificateFacts] {
     let owners = FieldOwners(of: secret.content)["data"]
     var found: [String: CertificateFacts] = [:]

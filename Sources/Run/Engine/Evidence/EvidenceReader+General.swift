@@ -17,7 +17,7 @@ extension EvidenceReader {
   }
 
   func addConflicts(to evidence: inout Evidence, _ probed: [String: HostFacts]) {
-    // A damaged record has a finding of its own.
+    // Fall back to an empty state record if it is damaged; a separate finding reports the damage.
     let blank = ObservedState(
       stateReader.cluster,
       record: ObservedState.Record(directory: stateReader.state.path)
@@ -39,7 +39,9 @@ extension EvidenceReader {
     }
   }
 
-  /// With a known fault or a starting service, the probes would only show consequences.
+  /// Probes pod admission and pod traffic, if the cluster is otherwise healthy.
+  ///
+  /// With a known fault or a starting service, the probes would only report its side effects.
   func addProbes(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
     guard var api = evidence.api.value else { return }
     let server: String? = evidence.hosts.first { $0.server.value != nil }?.name
@@ -112,7 +114,7 @@ extension EvidenceReader {
     )
   }
 
-  /// Reads only the logs that the findings so far ask for, and the changes beside broken parts.
+  /// Reads the logs that the findings so far refer to, and recent changes on the suspect hosts.
   func addLogs(to evidence: inout Evidence) async throws {
     let wanted = Dictionary(grouping: evidence.findings.filter { $0.log != nil }) { $0.host ?? "" }
     let answering: Set<String> = Set(evidence.hosts.filter { $0.sample != nil }.map(\.name))

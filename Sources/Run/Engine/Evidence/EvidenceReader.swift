@@ -39,7 +39,8 @@ package struct EvidenceReader: Sendable {
     }
     async let probed: [String: HostFacts] = probe()
     var evidence = Evidence(cluster, hosts: try await hosts(login.value))
-    // A member may have answered before it noticed the loss of the hosts that have timed out since.
+    // Ask again: an etcd member may have reported a leader before it noticed the loss of the hosts
+    // that have timed out since.
     for (index, first) in evidence.hosts.enumerated()
     where first.member.value?.hasLeader == true && evidence.reachesOnlyMinority {
       guard let member = stateReader.fleet[first.name] else { continue }
@@ -63,7 +64,7 @@ package struct EvidenceReader: Sendable {
     return (evidence, nodes)
   }
 
-  /// Asks only the hosts with etcd, and none of their servers.
+  /// Collects evidence from the etcd hosts by script only, without calling etcd or the API.
   package func members() async throws -> [HostEvidence] {
     let specs: [HostSpec] = cluster.hosts(with: .etcd)
     let found = try await stateReader.fleet.each(of: specs.map(\.name)) {
@@ -163,7 +164,7 @@ package struct EvidenceReader: Sendable {
   {
     let ready = evidence.hosts.first { $0.server.value != nil }?.name
     let servers = evidence.hosts.filter { $0.spec.roles.contains(.controlPlane) }
-    // An API server may work on a host that refuses the login.
+    // Try the API even if SSH to a control plane host fails, because its API server may still work.
     guard ready != nil || servers.isEmpty || servers.contains(where: { $0.fault != nil }) else {
       return [:]
     }

@@ -12,7 +12,9 @@ struct OutcomeReader: Sendable {
   let api: KubernetesAPI
   let limit: Duration
 
-  /// Returns the server's own error at a dry run; a policy that denies the pod is not a fault.
+  /// Creates a pod as a dry run, and returns the message of a server error, if any.
+  ///
+  /// A denial by an admission policy is not a fault, and returns nil.
   func podError() async throws -> String? {
     let pod: JSONValue = [
       "apiVersion": "v1", "kind": "Pod", "metadata": ["generateName": "kubewright-status-"],
@@ -46,7 +48,7 @@ struct OutcomeReader: Sendable {
         && (edits + [metadata?["creationTimestamp"]]).allSatisfy { WaitingPod.isOld($0, at: now) }
     }
     guard !suspects.isEmpty else { return [] }
-    // Some edits, such as a new scale, leave no timestamp.
+    // Some edits, such as scaling, leave no timestamp and may be recent. Wait, then check again.
     try await Task.sleep(for: .seconds(2))
     return try await Array(suspects.prefix(8)).concurrentMap { suspect -> String? in
       let names: [String] = ["namespace", "name"].map { suspect["metadata"]?[$0]?.string ?? "" }
@@ -75,7 +77,10 @@ struct OutcomeReader: Sendable {
     return pending.filter { $0.node == nil } + delayed.joined()
   }
 
-  /// The version 0 lets the API server answer from its cache, instead of reading all pods in etcd.
+  /// Lists the pods that match a field selector.
+  ///
+  /// `resourceVersion=0` lets the API server answer from its cache instead of reading all pods in
+  /// etcd.
   private func pods(with field: String) async throws -> [JSONValue] {
     try await api.get("/api/v1/pods?fieldSelector=\(field.percentEncoded)&resourceVersion=0")?[
       "items"

@@ -32,8 +32,9 @@ struct PodReader: Sendable {
     )
   }
 
-  /// Reads the warnings of kubelets with one request, because the API server goes through all
-  /// events for each.
+  /// Reads the Warning events of kubelets.
+  ///
+  /// It sends a single request, because the API server scans all events for each request.
   func warnings() async throws -> Warnings {
     let ofApplications: [String] = ["BackOff", "Unhealthy", "FailedScheduling", "FailedCreate"]
     let fields: String = (["type=Warning"] + ofApplications.map { "reason!=\($0)" }).joined(
@@ -59,7 +60,8 @@ struct PodReader: Sendable {
       let text: String = "\(event["reason"]?.string ?? ""): \(event["message"]?.string ?? "")"
       found.nodes.append((event["involvedObject"]?["name"]?.string ?? "", cluster.redacting(text)))
     }
-    // Each attempt at a sandbox has a message of its own, and so an event.
+    // Select lasting problems by age, not by count: each failed sandbox creation has a different
+    // message, and so a separate event.
     let lasting: [JSONValue] = events.filter {
       $0["involvedObject"]?["kind"] == "Pod" && time($0, "firstTimestamp") < settled
     }
@@ -150,9 +152,10 @@ struct PodReader: Sendable {
     }.compactMap(\.self)
   }
 
-  /// Reads why a Deployment lacks pods; it `fails` if waiting does not help.
+  /// Reads why a Deployment lacks ready pods; `fails` is true if waiting will not help.
   ///
-  /// Only our own add-ons may come `withLog`: the others can log secrets that we do not know.
+  /// Set `withLog` only for Kubewright's own add-ons. Other pods may log secrets that we cannot
+  /// redact.
   func addon(_ deployment: JSONValue, withLog: Bool) async throws -> (
     addon: APIEvidence.Addon, fails: Bool
   ) {

@@ -12,7 +12,7 @@ import Values
 struct TrafficProber: Sendable {
   struct Result: Sendable {
     var probes: [TrafficProbe] = []
-    /// The names of the NetworkPolicy objects that close kube-system.
+    /// The names of the NetworkPolicy objects in kube-system that have no ingress rules.
     var policies: [String] = []
     var unchecked: [String] = []
   }
@@ -24,9 +24,9 @@ struct TrafficProber: Sendable {
     let address: IPAddress
     let port: Int
     let title: String
-    /// The host of a pod.
+    /// The host that runs the target, if the target is a pod.
     var host: String?
-    /// The process of a pod that may end at any time.
+    /// The PID of the target pod's sandbox, to detect that the pod ended during the probe.
     var process: Int?
   }
 
@@ -35,7 +35,7 @@ struct TrafficProber: Sendable {
   let api: KubernetesAPI
   let fleet: Fleet
 
-  /// Tries nothing where a policy or the user's pod network may forbid a connection on purpose.
+  /// Runs the probes, except those that a NetworkPolicy or the user's CNI may block on purpose.
   func run(in evidence: Evidence) async throws -> Result {
     let cluster: ClusterSpec = evidence.cluster
     let ready: [HostEvidence] = evidence.hosts.filter { $0.node?.isReady == true }
@@ -61,7 +61,7 @@ struct TrafficProber: Sendable {
       let why: String = hasDNS ? "kube-system has a NetworkPolicy" : "Kubewright runs no DNS pod"
       result.unchecked.append("DNS, because \(why)")
     }
-    // A switch connects from the address of a link, to which pods may have no route.
+    // Skip switches: their source address is that of a link, to which pods may have no route.
     let sources: [HostEvidence] = ready.filter { host in
       host.facts.map { $0.hiddenAddresses?.contains(host.spec.nodeIP) != true } == true
     }
@@ -105,7 +105,7 @@ struct TrafficProber: Sendable {
     return result
   }
 
-  /// Each worker also tries a pod on each of the next two workers.
+  /// Returns the connections to try from each worker: `common`, and a pod on the next two workers.
   private static func attempts(
     from names: [String],
     _ pods: [String: [HostSample.Sandbox]],

@@ -12,7 +12,7 @@ struct NewRelease {
 
   /// Asks the binaries of such a release whether they accept their flags and configuration files.
   ///
-  /// Hosts get what the newest known minor needs.
+  /// The settings are rendered for the newest minor in the catalog, so they may be outdated.
   /// - Throws: `Failures` (`preflight`) with each setting that a binary rejects.
   func validateWithBinaries(_ desired: [String: [StagedResource]]) async throws {
     let release = cluster.kubernetes.version

@@ -22,7 +22,7 @@ package enum RejectedSetting: Sendable, Equatable {
     }
   }
 
-  /// A sentence without its subject, the binary.
+  /// The error text that follows the binary's name, such as "does not know the flag --x".
   var what: String {
     switch self {
     case .unknown(let setting, _): TerminalText.escape("does not know \(setting)")
@@ -41,8 +41,10 @@ package enum RejectedSetting: Sendable, Equatable {
 
 /// Compares names of settings by their words, because Kubernetes renames them word by word.
 package enum SimilarNames {
-  /// Returns the candidates that have more than half of all their words in common with `name`, or
-  /// that only add or drop as many words as they keep; the most similar is first.
+  /// Returns the candidates that resemble `name`, the most similar first.
+  ///
+  /// Two names are similar if they share more than half of their combined words. Exactly half is
+  /// enough if one name contains all words of the other.
   package static func to(_ name: String, among candidates: Set<String>) -> [String] {
     let own = words(name)
     return candidates.compactMap { candidate -> (share: Double, name: String)? in

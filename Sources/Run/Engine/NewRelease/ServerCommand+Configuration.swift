@@ -16,13 +16,15 @@ extension ServerCommand {
     }
   }
 
-  /// The start of its configuration, which sets nothing.
+  /// The `apiVersion` and `kind` lines, which form an empty configuration.
   private var header: String {
     (configuration ?? "").split(separator: "\n")
       .filter { $0.hasPrefix("apiVersion:") || $0.hasPrefix("kind:") }.map { "\($0)\n" }.joined()
   }
 
-  /// Whether the binary reports a field that no release has; if not, its silence means nothing.
+  /// Returns whether the binary reports unknown fields, by giving it an invented one.
+  ///
+  /// If it does not, the absence of errors does not prove that it knows every field.
   package func namesUnknownFields() async throws -> Bool {
     try await read(header + "kubewright: 1\n").unknown.contains("kubewright")
   }
@@ -68,8 +70,8 @@ extension ServerCommand {
   private func read(_ text: String) async throws -> (unknown: [String], errors: [String]) {
     let answer: Response
     if component == .kubelet {
-      // The binary has no flag to exit after validation. An invalid port stops it, and so would
-      // each of these paths.
+      // The kubelet has no flag to exit after validation, so an invalid `healthzPort` makes it
+      // fail. The unusable paths are a second guard against starting a real kubelet.
       answer = try await run(
         ["--config=/dev/stdin"]
           + ["cert-dir", "root-dir", "kubeconfig"].map { "--\($0)=\(Self.nowhere)" },
@@ -81,7 +83,7 @@ extension ServerCommand {
     // Several errors come as `[one, another]`.
     let errors = (answer.error ?? "").replacing("error: ", with: "").replacing(" path=", with: ", ")
       .filter { $0 != "[" && $0 != "]" }.split(separator: ", ").map(String.init)
-    // Up to 1.22 at least, the binaries name only the first unknown field, and without its level.
+    // Up to 1.22 at least, the binaries name only the first unknown field, without its parent path.
     return (answer.names(after: "unknown field ") + answer.names(after: "unknown field: "), errors)
   }
 }

@@ -26,7 +26,7 @@ extension ServerCommand {
   /// The names of its flags, without dashes.
   var flags: [String] { arguments.map { String($0.dropFirst(2).prefix { $0 != "=" }) } }
 
-  /// With `--help`, the binary only reads the other flags.
+  /// Returns the rejected flags; `--help` makes the binary parse its flags and exit.
   private func refusedFlags() async throws -> [RejectedSetting] {
     var refusals: [RejectedSetting] = []
     var rest = self
@@ -46,7 +46,9 @@ extension ServerCommand {
     }
   }
 
-  /// Many flags of the kubelet have become fields of its configuration file.
+  /// Returns the likely replacement for a removed flag.
+  ///
+  /// Configuration fields are tried first, because many kubelet flags have become fields.
   private func successor(ofFlag flag: String) async throws -> RejectedSetting.Setting? {
     if let field = try await successor(ofField: flag) { return field }
     let shown = try await run(["--help"]).output.split(separator: "\n").compactMap { line in
@@ -69,7 +71,7 @@ extension ServerCommand {
       // `Error:`, or the letter of klog's levels.
       let line = log.last { $0.hasPrefix("Error") || $0.hasLevel("E") || $0.hasLevel("F") }
       guard let line = line ?? log.last else { return "it ended with exit code \(exitCode)" }
-      // The time comes before the message.
+      // Strip the log header with its timestamp.
       return (line.firstRange(of: " err=") ?? line.firstRange(of: "] ")).map {
         String(line[$0.upperBound...])
       } ?? line

@@ -12,7 +12,7 @@ struct BoundVolume: Sendable {
   /// The node selector terms, of which a node must match one.
   private let terms: [JSONValue]
 
-  /// Returns nil for other volumes.
+  /// Returns nil if the volume has no claim or no required node affinity.
   init?(_ volume: JSONValue) {
     let spec = volume["spec"]
     guard let reference = spec?["claimRef"], let claim = reference["name"]?.string,
@@ -71,7 +71,9 @@ extension ClusterClients {
     try await volumes(onlyOn: leaving).map(\.loss)
   }
 
-  /// Returns the claims that only these nodes serve; none to an operator of EKS who may not list them.
+  /// Returns the PVCs whose volumes are only on these nodes.
+  ///
+  /// The result is empty if access is denied, as it may be on EKS.
   func claims(boundTo nodes: Set<String>) async throws -> Set<String> {
     do { return Set(try await volumes(onlyOn: nodes).map(\.claim)) } catch let failure as Failure
       where failure.kind.isAccessDenied
@@ -80,7 +82,7 @@ extension ClusterClients {
     }
   }
 
-  /// Returns the ready pods that could not come back if they ended: only their cordoned node fits them.
+  /// Returns the ready pods that can run only on their cordoned node, and so cannot be rescheduled.
   func podsNeedingCordonedNodes() async throws -> [NodePod] {
     let nodes: [String] = try await withAnyAPI { try await $0.nodes() }.filter(\.isCordonedByOthers)
       .map(\.name)

@@ -10,11 +10,12 @@ struct DrainImpact: Sendable, Equatable {
   private(set) var leaving: [String: [NodePod]] = [:]
   private(set) var warnings: [String] = []
 
-  /// `nodes` are those to drain, and `ending` those of them that leave the cluster.
+  /// Predicts the effect of draining `nodes`, of which those in `ending` leave the cluster.
   ///
-  /// `room` is the capacity of the nodes that stay, which may have `taints`; nil if others will
-  /// join them. `blocked` are pods whose disruption budget allows no eviction now, with the reason.
-  /// The nodes `cordoned` stay cordoned, and only they serve the claims `bound`.
+  /// `room` and `taints` are the capacity and taints of the remaining nodes; `room` is nil if new
+  /// nodes will join. `blocked` maps pods whose disruption budget forbids eviction now to the
+  /// reason. `cordoned` names the nodes that stay cordoned, and `bound` the PVCs whose volumes are
+  /// only on those nodes.
   init(
     of nodes: [String],
     ending: Set<String> = [],

@@ -43,7 +43,8 @@ struct NodeDrain: Sendable {
 
   /// Waits until the pods have somewhere to go; returns the nodes that still need their drain.
   private func awaitTakers(for drain: Drain) async throws -> [NodeStatus] {
-    // A node that has just started needs some seconds, and a failed one needs its operator.
+    // Keep the wait short: a starting node is Ready in seconds, and a failed one needs manual
+    // repair.
     let limit = min(timeout, .seconds(120))
     let poll = Poll(until: "another node can take the pods", timeout: limit, events)
     while true {
@@ -91,24 +92,30 @@ struct NodeDrain: Sendable {
         await events(.stepDone(host: node.name, step: "uncordoned"))
       }
     } catch let failure as Failure where failure.kind.isAccessDenied {
-      // Then this operator could not have drained them either.
+      // A user without this permission cannot have drained the nodes, so there is nothing to undo.
     }
   }
 
-  /// If the node `stays`, its kubelet only restarts, and it suffices that no container runs.
+  /// Evicts the pods of a node, and waits until they are gone.
   ///
-  /// `pinned` has the claims that only this node serves, if it stays cordoned. Pods that need the node
-  /// could not come back then, so they stay, and only their budgets must agree.
+  /// If the node stays in the cluster, its kubelet only restarts, so it is enough that a pod's
+  /// containers have stopped.
   ///
-  /// Before a rebuild, the node may be Ready and still unable to end a pod, so each pod gets only its
-  /// grace period. The rebuild is the repair of pods that are not ready, so no budget keeps those.
+  /// `pinned` is non-nil if the node stays cordoned, and holds the PVCs whose volumes are only on
+  /// this node. Pods that need the node could not be rescheduled, so they are kept. A dry-run
+  /// eviction still checks their disruption budgets.
+  ///
+  /// Before a rebuild, the node may be Ready but unable to stop pods, so the wait for each pod ends
+  /// after its grace period. Pods that are not ready are deleted despite their budgets, because the
+  /// rebuild is meant to repair them.
   private func awaitDeparture(from node: String, for reason: Drain.Reason, pinned: Set<String>?)
     async throws
   {
     let stays: Bool = reason.stays
     let isRebuild: Bool = reason == .rebuild
     var deadlines: [String: Duration] = [:]
-    // Some pods may run on cordoned nodes, so that their successors come back.
+    // Track only the pods of the first poll. Some pods tolerate the cordon, so their replacements
+    // may be scheduled onto this node again.
     var first: Set<String>?
     let loop = WorkloadWait(
       timeout: timeout,
@@ -142,7 +149,7 @@ struct NodeDrain: Sendable {
           }
         }
       }
-      // Only the kubelet confirms the end of a pod, and its machine may have failed just before.
+      // Stop waiting if the node has just failed: without its kubelet, pods stay Terminating.
       if kept.isEmpty, !ending.isEmpty, await hasFailed(node) { ending = [] }
       return WorkloadWait.PollResult(lags: kept + ending)
     }
@@ -168,10 +175,11 @@ struct NodeDrain: Sendable {
     (try? await clients.withAnyAPI { try await $0.node(node) })?.ready == false
   }
 
-  /// Waits up to a minute until the kubelet has reported that it no longer uses any volume.
+  /// Waits up to a minute until the kubelet reports that it no longer uses any volume.
   ///
-  /// It reports every 10 s. If it stops before, other nodes get the volumes only after 6 minutes.
-  /// Source: maxWaitForUnmountDuration of the attach-detach controller.
+  /// The kubelet reports every 10 s. If it is stopped before that report, other nodes can attach
+  /// the volumes only after 6 minutes. Source: maxWaitForUnmountDuration of the attach-detach
+  /// controller.
   private func awaitVolumes(of node: String) async throws {
     let limit = min(timeout, .seconds(60))
     let poll = Poll(until: "\(node) has released its volumes", timeout: limit, events)

@@ -3,7 +3,7 @@
 import ClusterAPI
 import Values
 
-/// Keeps pods away from nodes whose kubelets are not trusted, and waits for none of these kubelets.
+/// Removes pods from nodes that are no longer trusted, without relying on their kubelets.
 package struct RevokedNodes: Sendable {
   private let clients: ClusterClients
   private let names: [String]
@@ -85,7 +85,9 @@ package struct RevokedNodes: Sendable {
     try await names.concurrentMap { try await api.pods(on: $0) }.flatMap(\.self)
   }
 
-  /// A finalizer may keep a pod, whose tokens Kubernetes then refuses a minute later.
+  /// Force-deletes the pods of the revoked nodes.
+  ///
+  /// A finalizer may keep a Pod object, but Kubernetes still rejects its tokens a minute later.
   private func deletePods(_ api: KubernetesAPI) async throws {
     _ = try await pods(api).concurrentMap(limit: KubernetesAPI.requestLimit) { pod -> Bool in
       try await api.deleteAtOnce(pod)

@@ -7,7 +7,7 @@ import Spec
 extension Fleet {
   /// Asks the container runtimes of `hosts` which images with busybox they have.
   ///
-  /// A node's own list is late, and has only its 50 largest images.
+  /// A Node's `status.images` lags behind, and lists only the 50 largest images.
   /// - Returns: the images of each host that answers.
   /// - Throws: only cancellation.
   package func shellImages(on hosts: [String]) async throws -> [String: Set<String>] {

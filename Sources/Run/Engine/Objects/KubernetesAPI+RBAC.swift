@@ -52,7 +52,7 @@ extension KubernetesAPI {
     }
   }
 
-  /// Returns the permissions that access reviews deny; the API server stores none of these.
+  /// Returns the permissions that SubjectAccessReviews deny; the API server stores no review.
   func missing(of permissions: [Permission]) async throws -> [Permission] {
     try await permissions.concurrentMap(limit: 16) { permission -> Permission? in
       let answer: JSONValue = try await create(

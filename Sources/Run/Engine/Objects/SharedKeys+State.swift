@@ -22,8 +22,9 @@ extension SharedKeys {
 }
 
 extension ObjectReader {
-  /// Returns the bindings without which a renewal would give services a key that has no
-  /// permissions.
+  /// Returns the workers' RBAC bindings that do not exist yet, or all of them if the API is down.
+  ///
+  /// Without these bindings, a renewal would give services certificates that have no permissions.
   func missingRights() async throws -> [ObjectChange] {
     let all: [ClusterObject] = WorkerRBAC.bindings(cluster)
     let missing: [ClusterObject]? = try await unlessDown {

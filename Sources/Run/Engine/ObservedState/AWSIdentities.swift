@@ -11,7 +11,7 @@ struct AWSIdentities: Sendable, Equatable {
   var caller: CallerARN?
   /// Why EC2 did not describe some instances; nil if it was not asked.
   var unchecked: String?
-  /// The hosts that keep the name of their metadata, although it has an unusual domain.
+  /// The hosts whose node name comes from instance metadata, although it has a custom domain.
   var unnamed: [String] = []
 
   var nameWarning: Failure? {

@@ -10,7 +10,7 @@ import Values
 /// Reads the releases, networks and nodes of a running cluster.
 ///
 /// API servers that do not answer are skipped, because this run may repair them. If none answers,
-/// the binaries and files on the hosts count.
+/// the values come from the binaries and files on the hosts.
 struct ClusterReader {
   private let cluster: ClusterSpec
   /// The facts of the hosts that belong to the cluster.
@@ -25,10 +25,10 @@ struct ClusterReader {
     self.facts = facts.filter { $1.manifestCluster == cluster.name }
   }
 
-  /// Returns nil if no host belongs to the cluster yet.
+  /// Reads the running cluster; returns nil if no host belongs to it yet.
   ///
-  /// `recorded` is the release of the last run. If the data `isRestored`, only servers that answer
-  /// count.
+  /// `recorded` is the release of the last run. With `isRestored`, releases come only from servers
+  /// that answer, not from installed binaries.
   func read(recorded: KubernetesVersion? = nil, isRestored: Bool = false) async throws
     -> RunningCluster?
   {
@@ -49,10 +49,11 @@ struct ClusterReader {
     }
     running.readyAtPreviousServer = try await readyAtPreviousServer()
     if running.etcd.isEmpty {
-      // All members may move to other hosts.
+      // The spec may move all etcd members to new hosts, so ask the hosts without the role too.
       running.etcd = try await etcdReleases(on: cluster.hosts.filter { !$0.roles.contains(.etcd) })
     }
-    // Before etcd has data, no API server has run, and any spec will do.
+    // Fall back to the installed binaries, but only if etcd has data. Without data, no API server
+    // has ever run, so nothing restricts the spec.
     if running.releases.isEmpty,
       facts.values.contains(where: { $0.paths.contains("/var/lib/etcd/member") })
     {
@@ -60,7 +61,8 @@ struct ClusterReader {
       running.add(installed, of: cluster)
       if installed.values.allSatisfy({ $0.apiServer == nil }) { running.recorded = recorded }
     }
-    // An interrupted upgrade may have reached only a host that loses its role now.
+    // Check the remaining API servers too. An interrupted upgrade may have upgraded only a host
+    // that now loses the control plane role.
     let unasked = facts.filter { host, found in
       running.releases[host] == nil && found.listening.contains { $0.binary == APIServer.name }
     }
@@ -71,7 +73,7 @@ struct ClusterReader {
     return running
   }
 
-  /// Opens the connections over which a plan compares Kubewright's own objects all at once.
+  /// Opens API connections in advance, so that the plan can compare built-in objects in parallel.
   func connect() async throws {
     guard let host = clients.cluster.hosts(with: .controlPlane).first else { return }
     _ = try await withServer(on: host.name) { api -> Bool? in
@@ -103,7 +105,7 @@ struct ClusterReader {
   }
 
   private func readyAtPreviousServer() async throws -> [String]? {
-    // On other workers, haproxy has the same port.
+    // Match the process name, not the port: on other workers, haproxy listens on the same port.
     let previous: [HostSpec] = cluster.hosts.filter { host in
       !host.roles.contains(.controlPlane)
         && facts[host.name]?.listening.contains { $0.binary == APIServer.name } == true
@@ -121,8 +123,8 @@ struct ClusterReader {
     on host: String,
     _ ask: (KubernetesAPI) async throws -> Result?
   ) async throws -> Result? {
-    // The port of the spec may be a new one. That port is used only if the host does not name its
-    // listening processes.
+    // Prefer the port that kube-apiserver listens on, because the spec may have changed it. Use the
+    // spec's port only if the host does not name its listening processes.
     let ports = facts[host]?.listening ?? []
     let port =
       ports.first { $0.binary == APIServer.name }

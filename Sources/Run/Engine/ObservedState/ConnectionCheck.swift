@@ -5,9 +5,9 @@ import EKSDiagnosis
 import Facts
 import Values
 
-/// Checks the connection from a host to its EKS cluster, in front of another script.
+/// Checks the connection from a host to its EKS cluster.
 ///
-/// So it needs no SSH session of its own.
+/// The check is prepended to another script, so it needs no SSH session of its own.
 package struct ConnectionCheck: Sendable {
   private let host: String
   private let probe: JoinProbe

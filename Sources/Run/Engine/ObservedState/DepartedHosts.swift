@@ -7,11 +7,11 @@ import Resources
 import Spec
 import Values
 
-/// Finds the hosts that have left the spec and still serve the cluster.
+/// Finds the hosts that were removed from the spec but are still part of the cluster.
 ///
-/// The cluster itself must know a host, and the host must know the cluster: a copy of a cluster
-/// that was restored elsewhere has the names and keys of the original, whose hosts it must not
-/// touch.
+/// Both the live cluster and the host must confirm the membership. A copy that was restored
+/// elsewhere has the names and keys of the original cluster, and must not reset the original's
+/// hosts.
 struct DepartedHosts {
   let state: StateDirectory
   /// The connections to the departed hosts.
@@ -50,7 +50,7 @@ struct DepartedHosts {
           ? try await servesNoCopy(host, probe.facts, observedState) : false
         if serves(host) || isBroken {
           var spec = host.spec
-          // An interrupted run may have begun to take the role away.
+          // A host with a Node is a worker, even if an interrupted run began to remove that role.
           if node(of: host) != nil { spec.roles.insert(.worker) }
           leaving.departures += try state.departures(of: [spec], [host.name: probe])
         } else if hasKubelet {
@@ -60,7 +60,7 @@ struct DepartedHosts {
             host.remains("its kubelet does not report to this cluster", remedy: remedy)
           )
         } else {
-          // A new machine that was never a node; the previous one had this name.
+          // This machine never had a kubelet. The Node is from a previous machine of the same name.
           leaving.lostNodes.append(host.name)
         }
       case _ where node(of: host)?.ready == false: leaving.lostNodes.append(host.name)
@@ -74,7 +74,9 @@ struct DepartedHosts {
     return leaving
   }
 
-  /// Whether the kubelet of a node that is not Ready has stopped, or reports that to this cluster.
+  /// Returns whether the host of an unready Node is known not to serve a copy of this cluster.
+  ///
+  /// That holds if its kubelet has stopped, or reports `Ready=False` to this cluster.
   private func servesNoCopy(_ host: KnownHost, _ facts: HostFacts, _ observedState: ObservedState)
     async throws
     -> Bool

@@ -71,7 +71,7 @@ package struct EKSDiscovery: Sendable {
     }
     if let name, let region, let endpoint = spec.endpoint, let encoded = spec.certificateAuthority {
       let authority = try CertificateAuthority.pem(encoded)
-      // An earlier run may have asked EKS.
+      // Reuse the service network that an earlier run may have discovered from EKS.
       let recorded = try state.eks().flatMap { previous in
         previous.cluster == name && previous.authority == authority ? previous : nil
       }
@@ -145,14 +145,15 @@ package struct EKSDiscovery: Sendable {
 extension Fleet.Member {
   /// Adds the host's instance metadata to `probe`, or the reason why it cannot be read.
   ///
-  /// The metadata service answers on the host only, so that other hosts need a forward. It gives
-  /// everybody the instance's credentials, so that no other user may reach the forward.
+  /// The metadata service is reachable only from the instance, so a remote host needs an SSH
+  /// forward. The service gives the instance's credentials to any caller, so other local users must
+  /// not reach the forward.
   func addInstance(to probe: inout ProbeResult, _ eks: EKSSpec) async throws {
     do {
       var options = AWSContext.Options()
       options.metadata.allowsVersion1 = eks.instanceMetadata == .any
       options.socket = try await transport.privateForward(to: "169.254.169.254", port: 80)
-      // The operator's own settings do not apply to other hosts.
+      // The local AWS environment variables do not apply to a remote host's metadata service.
       let environment = options.socket == nil ? ProcessInfo.processInfo.environment : [:]
       probe.facts.instance = try await AWSContext.with(options, environment: environment) {
         try await InstanceIdentity($0.metadata)

@@ -17,10 +17,10 @@ struct EndpointCheck: Sendable {
 
   private var apiPort: Int { cluster.controlPlane.port }
 
-  /// Returns a problem of an endpoint that is already in use, because `up` may fix it.
+  /// Checks the endpoint, and returns a problem as a warning if nodes already use that endpoint.
   ///
-  /// `clients` is nil before the cluster runs; then the endpoint's name only has to resolve.
-  ///
+  /// Such a problem must not block `up`, which may fix it. `clients` is nil before the cluster
+  /// runs; then the endpoint's name only has to resolve.
   /// - Throws: `Failure` (`preflight`) if nodes would lose the API with this spec.
   func warning(_ clients: ClusterClients?, facts: [String: HostFacts]) async throws -> Failure? {
     guard let endpoint = cluster.controlPlane.endpoint, !isHost(endpoint),
@@ -40,7 +40,7 @@ struct EndpointCheck: Sendable {
     guard let failure = status.failure(of: endpoint, apiPort: apiPort, seenBy: member.spec.name)
     else { return nil }
     let isInUse = answer.contains("server \(endpoint.url)")
-    // sshd may forbid the port forward.
+    // curl on the host reaches the endpoint, so sshd probably just forbids the port forward.
     if isInUse, status == .silent, answer.contains("answers") { return nil }
     guard isInUse || member.spec.roles.contains(.controlPlane) else { throw failure }
     return failure

@@ -26,7 +26,7 @@ package struct HostProbe: Sendable {
     return try await fleet.each(of: hosts, read)
   }
 
-  /// Returns the facts of the other hosts whose names these machines have, as far as they answer.
+  /// Probes the other hosts that the machines in `facts` claim to be, skipping unreachable ones.
   func originals(of facts: [String: HostFacts]) async throws -> [String: HostFacts] {
     let names: [String] = facts.values.compactMap(\.identity?.host).filter { facts[$0] == nil }
     return try await fleet.each(of: names) { try await $0.access.probe().facts }
@@ -41,7 +41,7 @@ package struct HostProbe: Sendable {
   func skipped(by probed: Fleet.Outcomes<ProbeResult>, for intent: Intent = .up) throws -> [String:
     Failure]
   {
-    // A backup only reads, and must not wait for a disk.
+    // A backup only reads, so a lost disk must not block it.
     let losses: [String: Failure] = intent == .backUp ? [:] : lostDisks(probed)
     var answers: Fleet.Outcomes<ProbeResult> = probed
     for (host, loss) in losses { answers[host] = .failure(loss) }
@@ -52,9 +52,10 @@ package struct HostProbe: Sendable {
     var skipped: [String: Failure] = [:]
     var others: [Failure] = []
     for host in cluster.hosts {
-      // No edit of the spec can remove a member of an open group that is lost.
+      // Members of open groups are always optional: the spec does not list them, so the user could
+      // not remove a lost one by editing it.
       let isOptional = isRunning && host.roles == [.worker] || host.membership != nil
-      // A restore needs every server, so its error is the loss with its remedy.
+      // A restore needs every server, so it fails with the lost disk's error instead of skipping.
       let isSpared =
         isOptional || servers.contains(host.name) && [.up, .renew, .admit].contains(intent)
       switch answers[host.name] {
@@ -64,7 +65,7 @@ package struct HostProbe: Sendable {
       case .failure(let failure) where failure.isSilence && servers.contains(host.name):
         skipped[host.name] = Outage.leavingOut(failure)
       case .failure(let failure): others.append(failure)
-      // Certificates need next to no space.
+      // A renewal does not skip a nearly full host, because certificates need very little space.
       case .success(let probe) where intent == .renew && probe.facts.freeMiB > 16: continue
       case .success(let probe) where try isOptional && isOnlyWorker(probe):
         skipped[host.name] =
@@ -78,7 +79,8 @@ package struct HostProbe: Sendable {
 
   /// Returns the hosts on which a data directory has lost its file system.
   private func lostDisks(_ answers: Fleet.Outcomes<ProbeResult>) -> [String: Failure] {
-    // A run replaces a damaged record; until then, fstab still lists the mounts.
+    // Ignore damaged recorded facts, which a run will replace. fstab still lists the expected
+    // mounts.
     let recorded: [String: HostFacts] = (try? state.facts()) ?? [:]
     var losses: [String: Failure] = [:]
     for host in cluster.hosts {
@@ -89,7 +91,10 @@ package struct HostProbe: Sendable {
     return losses
   }
 
-  /// Returns the hosts that get no new address and no new server, if any control plane answers.
+  /// Returns the hosts that a run may skip, because their address is unchanged and they gain no
+  /// server role.
+  ///
+  /// The result is empty if no control plane host answers.
   private func optionalServers(_ answers: Fleet.Outcomes<ProbeResult>) throws -> [String] {
     guard
       cluster.hosts(with: .controlPlane).contains(where: { (try? answers[$0.name]?.get()) != nil }),
@@ -124,13 +129,15 @@ package struct HostProbe: Sendable {
     return try !Manifest.parse(probe.manifest).entries.contains { $0.id == server }
   }
 
-  /// Reads the facts of a host, and corrects those that only the state directory can tell.
+  /// Probes a host, and corrects its facts with the records in the state directory.
   private func read(_ member: Fleet.Member) async throws -> ProbeResult {
     var probe = try await member.access.probe()
     try await findAdoptedData(of: member, &probe.facts)
-    // Other hosts open their firewalls for servers. A damaged record must not block a reset.
+    // Ignore server units on a host that the record does not allow to be a server, because other
+    // hosts would open their firewalls for it. `try?` keeps a damaged record from blocking a reset.
     if (try? state.read())?.mayServe(member.spec) == false { probe.facts.serverUnits = nil }
-    // The file of an adopted cluster may have another form.
+    // Ignore a service account key file that we did not write: in an adopted cluster, it may have
+    // another format.
     if probe.facts.tokenKey != nil,
       probe.manifest.firstRange(of: APIServer.tokenKeysPath) == nil
     {
@@ -139,12 +146,14 @@ package struct HostProbe: Sendable {
     if let eks = cluster.controlPlane.eks, eks.hybrid == nil {
       try await member.addInstance(to: &probe, eks)
     }
-    // Hosts of other clusters may be registered too, but it does not name their nodes.
+    // Any host may be registered in AWS Systems Manager, but that ID is the node name only for
+    // hybrid nodes that authenticate with it.
     if cluster.controlPlane.eks?.hybrid?.usesSystemsManager != true {
       probe.facts.managedInstance = nil
     }
-    // A host that `kubewright adopt` took over has no manifest yet, but trusts the CA of this
-    // cluster. A host with only etcd has no such CA, but the data that `adopt` has recorded.
+    // Recognize hosts that `kubewright adopt` took over, which have no manifest yet, by this
+    // cluster's CA. An etcd-only host lacks that CA, so it is recognized by the etcd data that
+    // `adopt` recorded.
     if probe.facts.manifestCluster == nil, !probe.facts.foreign.isEmpty,
       let authority = state.authority,
       probe.facts.clusterCA == authority
@@ -157,9 +166,11 @@ package struct HostProbe: Sendable {
     return probe
   }
 
-  /// Corrects the directory where a host has the data of an adopted cluster's etcd.
+  /// Sets `facts.etcdData` to the directory with an adopted cluster's etcd data, if the host has
+  /// it.
   ///
-  /// A reload of a switch deletes the service that names the directory, but not what is on flash.
+  /// Rebooting a switch deletes the service that names the directory, while the data survives on
+  /// flash.
   private func findAdoptedData(of member: Fleet.Member, _ facts: inout HostFacts) async throws {
     let record = try state.etcd()
     if let found = facts.etcdData {

@@ -7,10 +7,10 @@ import Resources
 import Spec
 import Values
 
-/// Asks the API what the changes of an observed state mean for pods and clients.
+/// Asks the API how the planned changes will affect pods and clients.
 ///
-/// This includes the later upgrades, because users agree to all at once. An API that does not
-/// answer is skipped: the run may repair it.
+/// It covers all steps of a multi-step upgrade, because the user confirms them at once. An API that
+/// does not answer is skipped: the run may repair it.
 struct ImpactReader {
   let clients: ClusterClients
 
@@ -90,7 +90,7 @@ struct ImpactReader {
     return observedState.with(moves).adding(warnings: warnings + (pods?.warnings ?? []))
   }
 
-  /// Returns warnings about static pods; those of kubeadm's control plane become services.
+  /// Warns about static pods that will stop, except kubeadm's, which systemd services replace.
   private func staticPodWarnings(_ plans: [HostPlan]) async throws -> [String] {
     var pods: [String] = []
     for plan in plans where plan.disruptions.contains(.staticPods) {

@@ -50,7 +50,8 @@ extension RunningCluster {
         movesControlPlane = installed.values.contains { $0.apiServer == release }
       }
     }
-    // Single hosts with other settings are drift, which `up` repairs.
+    // Report the installed DNS address only if no host matches the spec. If just some hosts differ,
+    // that is drift, which `up` repairs.
     if !installed.values.contains(where: { $0.has(cluster.network) }) {
       dnsServer = installed.values.compactMap(\.dnsServer).min()
     }

@@ -22,7 +22,7 @@ package struct JoinCheck: Sendable, Equatable {
   /// Why the cluster does not accept the host's AWS credentials.
   let rejections: [Failure]
 
-  /// Returns nil for other clusters.
+  /// Runs the check on a host; returns nil if the cluster is not on EKS.
   /// - Throws: `Failure` if the host does not answer, or its answer is incomplete.
   package init?(on member: Fleet.Member, _ clients: ClusterClients, nodeName: String) async throws {
     guard let membership = clients.eks?.membership else { return nil }

@@ -9,8 +9,9 @@ import Values
 package enum MemberNaming: Sendable {
   /// By the archive's digest, so that this machine need not fetch the archive.
   case archive
-  /// By their own digests, for a result that must hold without a host's answer: a saved plan, a
-  /// later upgrade, or a rendered script.
+  /// By each binary's own digest, for output that cannot wait for a host to report it.
+  ///
+  /// This applies to a saved plan, a later upgrade and a rendered script.
   case content
 }
 
@@ -47,7 +48,8 @@ extension ArtifactStore {
         file.size = content.size
       }
       file.release = found.release
-      // Downloads are not checked: the result would depend on whether the cache has them.
+      // Read the ELF linkage of local files only. For downloads, the result would depend on whether
+      // they are already cached.
       if found.url == nil, let elf = ELFLinkage(ofFile: found.path) {
         file.linkage = Linkage(loader: elf.loader, glibc: elf.glibc)
       }
@@ -56,7 +58,7 @@ extension ArtifactStore {
     return files
   }
 
-  /// Returns the resources of each host, with a digest for every binary of which it has a file.
+  /// Returns the resources of each host, with the digests needed to compare installed binaries.
   func comparable(
     _ desired: [String: [StagedResource]],
     with observed: [String: [ResourceID: Observation]],
@@ -76,7 +78,8 @@ extension ArtifactStore {
     return result.mapValues { resources in resources.mappingBinaries { $0.resolved(by: known) } }
   }
 
-  /// Fetches the archives of those `binaries` that are not known, and returns each of them once.
+  /// Fetches the archives of binaries whose digest is unknown, and returns each once with its
+  /// digest.
   /// - Throws: `Failure` (`artifact`) if an archive cannot be fetched, or has another digest.
   func unpack(_ binaries: [Binary], progress: @escaping ArtifactEventSink) async throws -> [Binary]
   {

@@ -44,7 +44,7 @@ extension ClusterSpec {
     return cluster
   }
 
-  /// Returns the spec with the addresses that it leaves to the metadata of instances.
+  /// Returns the spec with unspecified node IPs filled in from the instance metadata.
   func withAddresses(_ facts: [String: HostFacts]) -> ClusterSpec {
     var cluster = self
     for (index, host) in hosts.enumerated() where host.nodeIP == .unspecified {

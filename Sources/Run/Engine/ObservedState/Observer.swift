@@ -14,8 +14,8 @@ package import Values
 /// Reads the state directory, the hosts and the cluster into an `ObservedState`, and changes
 /// nothing.
 ///
-/// Each reading needs the earlier ones, so a `PreflightCheck` ends it early. Each host is contacted
-/// twice: a probe reads its facts, and an observation reads its resources.
+/// Each phase depends on the earlier ones, so a failed `PreflightCheck` stops the reading early.
+/// Each host is contacted twice: a probe reads its facts, and an observation reads its resources.
 package struct Observer: Sendable {
   let stateReader: StateReader
   let intent: Intent
@@ -48,8 +48,8 @@ package struct Observer: Sendable {
       rest.scope = .infrastructure
       rest.applicationFailures = Failures(in: error).failures
       let found: ObservedCluster = try await rest.observe([], [])
-      // Only an API repair may continue if the pod network is among the failed manifests and
-      // charts.
+      // If the pod network comes from the manifests and charts that failed to download, continue
+      // only when the API is down, so that this run can repair it.
       guard !cluster.needsPodNetwork || found.observedState.running?.nodes == nil else {
         throw error
       }
@@ -63,7 +63,7 @@ package struct Observer: Sendable {
     let files = try RegistryFiles(readFor: cluster.registries)
     let (found, controlPlane) = try await hostsAndControlPlane()
     var observedState = found
-    // Only the charts tell whether they work with another release.
+    // Do not upgrade without the charts: their compatibility with the release cannot be checked.
     if !applicationFailures.isEmpty, observedState.release != cluster.kubernetes.version {
       throw Failures(applicationFailures)
     }
@@ -84,13 +84,14 @@ package struct Observer: Sendable {
         .checkUpgrade(from: running, through: observedState.route.map(\.kubernetes.version))
     }
     var objects: ObjectReader
-    // A node may not have reported its new release yet, so that a finished upgrade is on the
-    // upgrade path.
+    // Skip upgrade steps that have nothing left to change. A finished step can still be on the
+    // upgrade path if a node has not reported its new release yet.
     repeat {
       observedState = observedState.advanced()
       let members: MemberNaming = observedState.route.isEmpty ? naming : .content
       let wanted = try await desired(observedState, controlPlane, files, members)
-      // Objects depend only on what the hosts should have, so both are read at the same time.
+      // API objects depend on the hosts' desired state but not on their actual state, so the API
+      // and the hosts are read concurrently.
       observedState = observedState.with(
         hosts: wanted.map { HostState(host: $0, desired: $1, observed: [:], changes: []) }
       )
@@ -107,7 +108,7 @@ package struct Observer: Sendable {
       changes: observedState.objects,
       skipped: objects.held.reasons + applicationFailures,
       bringsNetwork: objects.bringsNetwork,
-      // A restore has a later plan of its own.
+      // Only `up` needs this to trigger a follow-up plan; a restore always makes one.
       isPartial: objects.isBlind && observedState.running != nil && intent == .up,
       scope: scope
     )
@@ -154,7 +155,7 @@ package struct Observer: Sendable {
     try PreflightCheck.check(.resources, of: observedState, for: intent)
     let objects = try objectReader(observedState, [], [], controlPlane.clients)
     observedState = Renewal.narrowed(observedState)
-    // A recovered state directory does not record which keys the lost directory had.
+    // Check RBAC if workers once shared keys. After `state recover` that is unknown, so check too.
     if objects.spec.sharedKeys.wereIssued || observedState.recovery != nil,
       observedState.hasDifferences
     {
@@ -299,7 +300,8 @@ package struct Observer: Sendable {
   }
 
   private func hostsAndControlPlane() async throws -> (ObservedState, any ControlPlane) {
-    // A new address may belong to anybody, until SSH has checked the host's key.
+    // Probe only recorded addresses. A new one may belong to an unrelated machine, and SSH has not
+    // verified its host key yet.
     let recorded = Set(((try? state.knownHosts()) ?? []).map(\.nodeIP))
     let hosts = cluster.hosts.filter { recorded.contains($0.nodeIP) }
     return try await DirectPorts.trying(hosts, apiPort: cluster.controlPlane.port) {
@@ -399,7 +401,7 @@ package struct Observer: Sendable {
       with: seen.mapValues { $0.found },
       progress: stateReader.artifactEvents
     )
-    // The nodes in restored data are out of date.
+    // Only `up` uses the Node objects, because after a restore they are out of date.
     let nodes: [RunningCluster.Node] = intent == .up ? observedState.running?.nodes ?? [] : []
     let limits: [String: Int?] = Dictionary(nodes.map { ($0.name, $0.maxPods) }) { $1 }
     let edited: [String] = try state.read().editedKubelets(among: cluster.hosts)
@@ -443,7 +445,10 @@ package struct Observer: Sendable {
     }
   }
 
-  /// Add-ons and manifests are for the last upgrade only: they may need APIs of the spec's release.
+  /// Creates the reader that compares API objects with the spec.
+  ///
+  /// Add-ons and manifests are included only in the last step of an upgrade, because they may need
+  /// APIs of the spec's release.
   private func objectReader(
     _ observedState: ObservedState,
     _ manifests: [APIObject]?,
@@ -470,7 +475,7 @@ package struct Observer: Sendable {
     let workers: Set<String> = Set(observedState.names(with: .worker))
     reader.mayHaveOtherNodes = running.nodes?.contains { !workers.contains($0.name) } ?? true
     reader.spec.sharedKeys = SharedKeys(observedState, wereIssued: SharedKeys.areIn(state))
-    // A server that is left out would publish its CAs again.
+    // Withdraw old CAs only if no server is skipped: a skipped API server would publish them again.
     if intent == .up || intent == .finishRestore, observedState.outage.isEmpty,
       observedState.recovery == nil
     {
@@ -479,8 +484,10 @@ package struct Observer: Sendable {
     return reader
   }
 
-  /// Operators who join workers to EKS may lack permission for its API, so its objects are
-  /// optional.
+  /// Returns the changes to API objects and etcd, by stage.
+  ///
+  /// On EKS, a rejected API request only skips the objects, because users who join workers may lack
+  /// API permissions.
   private func changes(
     _ objects: inout ObjectReader,
     _ observedState: ObservedState,

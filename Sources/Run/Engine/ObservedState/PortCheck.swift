@@ -12,12 +12,15 @@ extension Fleet {
   /// - Throws: `Failures` (`preflight`) if a connection fails without which a host cannot join.
   func checkPorts(_ observedState: ObservedState) async throws -> [String] {
     let probes: [PortProbe] = PortProbe.all(in: observedState.cluster, facts: observedState.facts)
-    // One timeout may come from a lost packet, or from a busy host.
+    // Retry the failures once: a single timeout may come from a lost packet or a busy host.
     let suspects: [PortProbe] = try await failing(among: probes).map(\.probe)
     return try PortProbe.judge(try await failing(among: suspects), in: observedState.cluster)
   }
 
-  /// A host that cannot run its script proves nothing; the next reading reports it.
+  /// Runs the probes, and returns those that fail.
+  ///
+  /// A host that cannot run the script is ignored here; the next script on that host reports the
+  /// error.
   private func failing(among probes: [PortProbe]) async throws -> [PortProbe.Outcome] {
     guard !probes.isEmpty else { return [] }
     let bySource: [String: [PortProbe]] = Dictionary(grouping: probes, by: \.source)

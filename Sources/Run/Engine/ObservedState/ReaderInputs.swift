@@ -29,7 +29,7 @@ package struct ReaderInputs: Sendable {
   /// Returns the faults of a host; nil to use the real diagnosis.
   package var faults: (@Sendable (String) async -> [HostFault])?
 
-  /// The time that names a restore.
+  /// Returns the current time, which is used to identify a restore.
   package var now: @Sendable () -> Timestamp = { .now() }
 
   package init(

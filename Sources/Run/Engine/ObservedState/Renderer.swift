@@ -33,7 +33,7 @@ package struct Renderer: Sendable {
     let hasUnreadDirectory: Bool = await reportUnreadDirectories(observedState)
     let previousHosts = try state.previousHosts(in: observedState).map(\.spec)
     let hasOutage = !observedState.outage.isEmpty
-    // Firewalls also stay open for hosts that this run does not read.
+    // Firewall rules must also allow the hosts that this run does not probe, so use recorded facts.
     let isPartial = facts.count < cluster.hosts.count + previousHosts.count
     let hasRules = cluster.closesPorts || facts.values.contains(where: \.hasFirewall)
     let recorded = isPartial && hasRules ? try state.facts() : [:]
@@ -72,7 +72,7 @@ package struct Renderer: Sendable {
     }
   }
 
-  /// Returns whether hosts may have files from a directory that cannot be read now.
+  /// Reports unreadable artifact directories, and returns whether hosts may have files from them.
   private func reportUnreadDirectories(_ observedState: ObservedState) async -> Bool {
     guard observedState.manifests.values.contains(where: { !$0.isEmpty }) else { return false }
     let directories: [String] = observedState.cluster.artifacts.sources.compactMap {
@@ -89,7 +89,7 @@ package struct Renderer: Sendable {
     return !directories.isEmpty
   }
 
-  /// Returns the contexts for credentials, which need no file and no source of binaries.
+  /// Returns contexts for rendering credentials, without reading user files or fetching binaries.
   func contexts(
     in scope: HostContext.Scope,
     _ observedState: ObservedState,
@@ -126,13 +126,14 @@ package struct Renderer: Sendable {
     var binaryFiles: [Architecture: [String: BinaryFile]] = [:]
     for architecture in Set(facts.values.map(\.architecture)) {
       var request = cluster.artifactRequest(for: architecture, facts: facts)
-      // The binaries of a release that the catalog does not know run on this machine to validate
-      // their flags.
+      // Digests suffice if hosts download the binaries, except for a release newer than the
+      // catalog: its binaries must run on this machine to validate their flags.
       let isKnown = request.version.minor <= Catalog.standard.newest.minor
       if cluster.artifacts.delivery == .download, isKnown { request.needs = .digests }
       let sources = cluster.artifacts.sources.map(ArtifactSource.init)
       var stored = try await artifacts.ensure(request, sources: sources, progress: artifactEvents)
-      // EKS workers may reach no public registry, and runtimes pull this image without a password.
+      // Use the built-in pause image on EKS. Workers may have no access to a public registry, and
+      // runtimes pull the pause image without registry credentials.
       let lacksPause: Bool = stored[.pause] == nil && cluster.controlPlane.eks != nil
       if lacksPause {
         stored[.pause] = try artifacts.builtInPauseImage(for: request)

@@ -6,9 +6,10 @@ import Planner
 import Spec
 import Values
 
-/// Refuses to reset a machine as a replaced one, without a drain, while it serves its node.
+/// Blocks the reset of a machine that is recorded as replaced but still serves its Node.
 ///
-/// The API cannot overrule the record: the kubelet of a replaced machine reports to that node too.
+/// A replaced machine is reset without a drain. The Node's status does not prove the record wrong,
+/// because the kubelets of both the old and the new machine report to that Node.
 struct ReplacedMachineCheck {
   let clients: ClusterClients
 

@@ -59,7 +59,10 @@ struct ServerObserver: Sendable {
     return try Planner.planningEtcd(observedState, members: await members)
   }
 
-  /// A role that exists may deny the work on purpose, and no restart would change that.
+  /// Returns whether built-in RBAC objects are missing that an API server restart would recreate.
+  ///
+  /// A denied permission alone does not count. An existing role may have been restricted on
+  /// purpose, and no restart would change that.
   private func lacksBuiltInRoles(_ running: RunningCluster?) async throws -> Bool {
     // Dry runs exist from Kubernetes 1.13 on.
     guard let server = running?.answeringServer, let release = running?.releases.values.min(),
@@ -90,13 +93,13 @@ struct ServerObserver: Sendable {
     let endpoint = try await EndpointCheck(cluster: observedState.working, fleet: stateReader.fleet)
       .warning(isServed ? clients : nil, facts: observedState.facts)
     var servers: ObservedState.Servers = found
-    // Control planes use their own API servers.
+    // Count only a failure seen from a worker: control plane hosts use their local API server.
     servers.isEndpointBroken =
       endpoint?.host.map { !observedState.apiServers.contains($0) } ?? false
     // The API lists a server's previous address until its lease ends.
     let previous = Set(observedState.previousAddresses.values)
     servers.running?.apiServers.removeAll(where: previous.contains)
-    // `DepartedHosts` looks at the hosts that have left the spec.
+    // Do not warn about hosts that were removed from the spec; `DepartedHosts` handles them.
     var known = cluster
     known.hosts += stateReader.previous.members.map(\.spec)
     for warning in [endpoint?.description].compactMap(\.self)

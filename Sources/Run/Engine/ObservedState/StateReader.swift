@@ -15,8 +15,10 @@ package struct ObservedCluster: Sendable {
   let objects: ObjectReader
   /// nil for a reset, which also works without one.
   var controlPlane: (any ControlPlane)?
-  /// Whether a node with a baseline stays cordoned; a restore compares no host, and could not end
-  /// while pods need that node.
+  /// Whether a changed node stays cordoned until its host passes the comparison with its baseline.
+  ///
+  /// False after a restore, which runs no such comparison and could never finish while pods need
+  /// the node.
   var holdsNodes: Bool = true
 
   package var clients: ClusterClients { objects.clients }

@@ -37,7 +37,7 @@ extension UserFiles {
     self.init(contents, decrypted: decrypted)
   }
 
-  /// The certificates in a state directory are public.
+  /// Rejects a file with keys from a state directory; its `.crt` files are public and allowed.
   private static func requireNoClusterKey(_ file: NamedFile) throws(Failure) {
     let parts: [Substring] = (RealPath.of(file.path) ?? "").split(separator: "/")
     let inner: ArraySlice<Substring> = parts.drop { $0 != ".kubewright" }.dropFirst(2)

@@ -8,7 +8,7 @@ package import Values
 
 /// Reads and writes the objects of open groups.
 package struct PoolClient: Sendable {
-  /// A ConfigMap in the namespace of a group.
+  /// A ConfigMap in an open group's namespace, by which a machine announces that it wants to join.
   package struct Posting: Sendable {
     package let title: String
     package let content: Result<Announcement, Failure>
@@ -35,7 +35,7 @@ package struct PoolClient: Sendable {
   private static func postings(of group: OpenGroup, _ api: KubernetesAPI) async throws -> [Posting]
   {
     let collection: String = "/api/v1/namespaces/\(JoinAccess.namespace(of: group.name))/configmaps"
-    // Each can have 1 MiB, so the pages are small. The quota limits their number.
+    // Use small pages, because each ConfigMap can have 1 MiB. A quota limits their number.
     let query: String = "?limit=8&fieldSelector=metadata.name%21%3Dkube-root-ca.crt"
     var found: [Posting] = []
     var rest: String = ""
@@ -107,7 +107,7 @@ package struct PoolClient: Sendable {
     return try await clients.volumes(strandedWithout: rest).isEmpty ? found : Set(nodes)
   }
 
-  /// Deletes a node, and takes its name out of the bindings of workers.
+  /// Deletes a Node, and removes its user from the workers' RBAC bindings.
   package func deleteNode(_ name: String) async throws {
     _ = try await clients.withAnyAPI { try await Remover.delete(name, of: nil, $0) }
   }

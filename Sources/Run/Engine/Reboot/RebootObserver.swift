@@ -20,7 +20,7 @@ package struct RebootObserver: Sendable {
     self.request = request
   }
 
-  /// First waits for the hosts that an interrupted run has told to reboot.
+  /// Reads the cluster, after waiting for any hosts that an interrupted run is still rebooting.
   package func observe(timeout: Duration) async throws -> ObservedCluster {
     let cluster = stateReader.cluster
     let state = stateReader.state
@@ -57,7 +57,10 @@ package struct RebootObserver: Sendable {
     )
   }
 
-  /// A kubelet ends its pods when its host shuts down, and a cordoned node takes no successors.
+  /// Fails if rebooting `nodes` would stop pods that cannot start again.
+  ///
+  /// The kubelet terminates its pods at shutdown. If they can run only on that node and it is
+  /// cordoned, their replacements stay Pending.
   private func requireWayBack(for nodes: [String], _ clients: ClusterClients) async throws {
     let pods: [NodePod] =
       (try await unlessDown { try await clients.podsNeedingCordonedNodes() } ?? [])

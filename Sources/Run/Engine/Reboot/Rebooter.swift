@@ -16,7 +16,7 @@ struct Rebooter: Sendable {
   let timeout: Duration
   let events: EventSink
 
-  /// The firmware of a large server takes many minutes.
+  /// The time limit for a reboot; the firmware of a large server needs many minutes.
   private var bootLimit: Duration { max(timeout, .seconds(900)) }
 
   func updatePackages(of hosts: [String]) async throws {
@@ -35,7 +35,8 @@ struct Rebooter: Sendable {
 
   /// Reboots hosts, and waits until they answer with another boot ID.
   ///
-  /// The previous ID is on record before a host is told, so no host reboots twice.
+  /// The old boot ID is recorded before the reboot is requested, so a resumed run reboots no host
+  /// twice.
   func reboot(_ hosts: [String], isIfNeeded: Bool) async throws {
     let recorded = try state.read().reboot?.boots ?? [:]
     let boots = try await fleet.all(of: hosts) { member -> String? in

@@ -15,7 +15,8 @@ package struct RecoveryObserver: Sendable {
 
   package init(_ stateReader: StateReader) { self.stateReader = stateReader }
 
-  /// Like a renewal, this part of a recovery changes only certificates.
+  /// An observer with the `renew` intent, because this part of a recovery changes only
+  /// certificates.
   private var observer: Observer { stateReader.observer(for: .renew) }
   private var cluster: ClusterSpec { stateReader.cluster }
 
@@ -43,7 +44,7 @@ package struct RecoveryObserver: Sendable {
     record.owner =
       record.owner ?? observedState.apiServers.compactMap { machines.facts[$0]?.clusterCA }.first
     observedState = observedState.with(record).with(machines)
-    // The operation decides about shared state.
+    // Disable the check for outdated shared state, which the recovery operation handles itself.
     record.sharedVersion = .max
     for phase in [PreflightCheck.Phase.answers, .hosts] {
       try PreflightCheck.check(phase, of: observedState.with(record), for: .renew)
@@ -100,7 +101,7 @@ package struct RecoveryObserver: Sendable {
     )
   }
 
-  /// Returns the nodes, which supply the part of the record that the hosts' files lack.
+  /// Reads the Node objects, which are needed to rebuild parts of the record that hosts lack.
   package func nodes(_ found: ObservedCluster) async throws -> RunningCluster {
     var running = RunningCluster()
     running.nodes = try await found.clients.withAnyAPI { try await $0.nodes() }

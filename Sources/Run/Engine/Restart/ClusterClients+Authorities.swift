@@ -5,7 +5,9 @@ import Objects
 import Values
 
 extension ClusterClients {
-  /// Removes the CAs that the state directory no longer trusts; no API server may still have them.
+  /// Removes the CAs that the state directory no longer trusts from those published in the API.
+  ///
+  /// Call this only when no API server still trusts them, or it would publish them again.
   package func withdrawPreviousAuthorities() async throws {
     guard let pki else { return }
     try await withAnyAPI { api in

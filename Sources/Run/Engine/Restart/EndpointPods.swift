@@ -4,9 +4,10 @@ import ClusterAPI
 import Spec
 import Values
 
-/// Static pods that may hold the API's endpoint, such as kube-vip.
+/// Static pods that may serve the control plane endpoint, such as kube-vip.
 ///
-/// Their kubeconfig is a file that no rotation changes. Without the API, they give up the address.
+/// A rotation does not update their kubeconfig files. When they lose API access, they release the
+/// address.
 package enum EndpointPods {
   /// - Throws: `Failure` (`state`) if the spec has an endpoint, and such pods are not `tolerated`.
   package static func requireNone(

@@ -8,7 +8,7 @@ struct OldPods {
   private enum PodOutcome {
     /// Its workload or its operator starts another one if it is deleted.
     case replaceable
-    /// Its StatefulSet lacks a node for another pod.
+    /// It cannot restart safely, because a pod of its workload has no usable node.
     case stranded
     /// Like `stranded`, and the pod may depend on the API, which it can still reach.
     case endangered
@@ -19,16 +19,17 @@ struct OldPods {
   let purpose: WorkloadRestart.Purpose
   let absentNodes: Set<String>
   let tolerated: Set<String>
-  /// Whether old pods have lost the API already, or may lose it.
+  /// Whether old pods have already lost API access, or the run accepts that they will.
   let isRepair: Bool
   let events: EventSink
   /// The workloads that lacked pods before the restart: `NAMESPACE/NAME`.
   var broken: Set<String> = []
 
-  /// Returns the UIDs of the StatefulSets with a pod on an absent node, or for which no node fits; and
-  /// those of all controllers with a pod that needs its cordoned node.
+  /// Returns the UIDs of the controllers that cannot restart their pods safely.
   ///
-  /// They may have no pod to spare, and their controller starts none behind the missing one.
+  /// These are StatefulSets with a pod that is unschedulable or on an absent node, and any
+  /// controller with a pod that needs its cordoned node. They may have no replica to spare, and a
+  /// StatefulSet does not start the pods that come after a missing one.
   func strandedSets() async throws -> Set<String> {
     let owners: [String?] = try await clients.withAnyAPI { api in
       try await api.skim("/api/v1/pods") { object -> String? in
@@ -41,8 +42,10 @@ struct OldPods {
     return Set((owners + pinned).compactMap(\.self))
   }
 
-  /// Warns about the pods from before `mark` that nothing would replace.
-  /// - Throws: `Failure` (`step`) if there are others.
+  /// Checks that no pod from before the restart `mark` is still running.
+  ///
+  /// Pods that nothing would replace only cause a warning.
+  /// - Throws: `Failure` (`step`) if other old pods remain.
   func requireNone(before mark: String, stranded: Set<String>) async throws {
     let old: [(title: String, outcome: PodOutcome)] = try await clients.withAnyAPI { api in
       try await api.skim("/api/v1/pods") { pod in

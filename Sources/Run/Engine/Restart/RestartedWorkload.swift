@@ -6,9 +6,10 @@ import Values
 /// A Deployment, DaemonSet or StatefulSet, and the progress of its restart.
 @dynamicMemberLookup
 struct RestartedWorkload: Sendable {
-  /// The annotation of restarted pods: when the restart began, and the CA or key that they get.
+  /// The annotation that marks a restart, with its start time and a digest of the new CA or key.
   ///
-  /// On the workload itself, it says that the run cannot expect a complete rollout.
+  /// On the pod template, it triggers the rollout. On the workload itself, it records that the run
+  /// cannot expect a complete rollout.
   static let annotation: String = "kubewright/restarted"
   /// A second annotation that records how many pods were ready before the restart.
   static let readyAnnotation: String = "kubewright/ready-before"
@@ -60,6 +61,8 @@ struct RestartedWorkload: Sendable {
       }
   }
 
+  /// Returns whether a Deployment's strategy may stop a pod before its replacement is ready.
+  ///
   /// Source: ResolveFenceposts in pkg/controller/deployment/util of Kubernetes.
   private static func mayBeUnavailable(in deployment: JSONValue?) -> Bool {
     guard let limits = deployment?["strategy"]?["rollingUpdate"] else { return true }

@@ -33,11 +33,11 @@ package struct WorkloadRestart: Sendable {
   private let events: EventSink
   /// The nodes that are down; their pods restart when they return.
   package var absentNodes: Set<String> = []
-  /// The workloads that need neither room in their budget nor a complete rollout.
+  /// The workloads that restart despite their disruption budget, and whose rollout may fail.
   package var tolerated: Set<String> = []
   /// Whether the run continues although pods lose the API because their StatefulSet lacks a node.
   package var isUrgent: Bool = false
-  /// Whether workloads may lack pods just because they have not restarted.
+  /// Whether the restart is a repair, so that workloads may be unhealthy until they have restarted.
   var isRepair: Bool = false
   var between: RolloutChecks?
   /// How long ago an API server last started.
@@ -56,9 +56,9 @@ package struct WorkloadRestart: Sendable {
     self.events = events
   }
 
-  /// With `isRepair`, the run waits neither for `upgrade.between` nor for clients of the API.
+  /// Creates a restart that first waits for `upgrade.between` and for API clients to reconnect.
   ///
-  /// Both may need the restart.
+  /// With `isRepair`, both waits are skipped, because they may succeed only after the restart.
   package init(
     _ clients: ClusterClients,
     _ stateReader: StateReader,
@@ -92,7 +92,7 @@ package struct WorkloadRestart: Sendable {
     let stranded: Set<String> = try await old.strandedSets()
     var found: [RestartedWorkload] = try await Self.workloads(clients)
     let key: String = clients.pki.map { Digest(of: purpose.credentials(in: $0)).short } ?? ""
-    // An interrupted run has restarted some already.
+    // Reuse the mark of an interrupted run, so that its workloads do not restart again.
     let begun = found.flatMap(\.marks).filter { $0.hasSuffix(" \(key)") }.min()
     let mark = begun ?? "\(Timestamp.now()) \(key)"
     for index in found.indices
@@ -120,7 +120,7 @@ package struct WorkloadRestart: Sendable {
     let earlier: [RestartedWorkload] = found.filter {
       $0.podMark == mark && !tolerated.contains($0.name)
     }
-    // Workloads without a ready pod have none to lose, so they need no turn.
+    // Workloads without a ready pod cannot lose availability, so they all restart at once.
     func isIdle(_ workload: RestartedWorkload) -> Bool {
       workload.due(after: mark) == 0
         && (workload.podMark != mark || excused.contains(workload.path))
@@ -161,7 +161,9 @@ package struct WorkloadRestart: Sendable {
     }
   }
 
-  /// Waits until proxies watch the API again; before, they would send requests to the previous pods.
+  /// Waits until kube-proxy has had time to reconnect to the restarted API servers.
+  ///
+  /// Until then, it would keep sending Service traffic to the replaced pods.
   private func awaitClients() async throws {
     guard let serverAge else { return }
     // For a new token key, API servers restart twice and kube-proxy does not, so kube-proxy may
@@ -251,7 +253,10 @@ package struct WorkloadRestart: Sendable {
     }
   }
 
-  /// Returns the rollouts that are not complete, if they are `excused` and have lost no pod.
+  /// Waits for the rollouts, and returns the incomplete ones that only deserve a warning.
+  ///
+  /// These are the tolerated workloads, and the `excused` ones that have lost no ready pod. Any
+  /// other incomplete rollout is an error.
   private func awaitRollouts(
     of restarted: [RestartedWorkload],
     _ mark: String,
@@ -261,7 +266,7 @@ package struct WorkloadRestart: Sendable {
     let before: [String: RestartedWorkload] = Dictionary(restarted.map { ($0.path, $0) }) { $1 }
     var stalled: [String: StalledDaemonSet] = [:]
     var waiting: [RestartedWorkload] = []
-    // Tolerated workloads get their time too, because their previous pods lose the API afterwards.
+    // Wait for tolerated workloads too, because their old pods lose API access after this step.
     let loop = WorkloadWait(timeout: limit ?? timeout, events: events, leastPause: .seconds(1))
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the workloads have restarted") {
       let found: [RestartedWorkload] = try await read(again: restarted)
@@ -271,7 +276,7 @@ package struct WorkloadRestart: Sendable {
           waiting.append(workload)
         }
       }
-      // Crash loops come and go, so only the best result so far counts.
+      // Crash loops make this count fluctuate, so the loop treats only a new maximum as progress.
       let progress: Int = found.reduce(found.count - waiting.count) { $0 + $1.updated }
       return WorkloadWait.PollResult(lags: waiting.map(\.lag), progress: progress)
     }
@@ -284,7 +289,9 @@ package struct WorkloadRestart: Sendable {
     throw WorkloadWait.Stall(failure: stall.failure, lags: stuck).offeringOptions
   }
 
-  /// Returns whether a DaemonSet waits only for the absent nodes.
+  /// Evicts the next old pod of a DaemonSet whose rollout is stalled by absent nodes.
+  ///
+  /// Returns true once all pods on the working nodes are new and ready.
   private func advance(_ workload: RestartedWorkload, _ stalled: inout StalledDaemonSet)
     async throws -> Bool
   {
@@ -293,7 +300,7 @@ package struct WorkloadRestart: Sendable {
       let path: String = "/api/v1/namespaces/\(workload.namespace)/pods"
       let pods = try await api.list(path) { pod -> (pod: NodePod, isNew: Bool)? in
         let metadata: JSONValue? = pod["metadata"]
-        // A pod that waits for room names its node only here.
+        // An unscheduled DaemonSet pod has no `nodeName`; only its node affinity names the node.
         let affinity: JSONValue? = pod["spec"]?["affinity"]?["nodeAffinity"]
         let term: JSONValue? = affinity?["requiredDuringSchedulingIgnoredDuringExecution"]?[
           "nodeSelectorTerms"

@@ -17,7 +17,7 @@ package struct RestoreObserver: Sendable {
   private var observer: Observer { stateReader.observer(for: .restore) }
   private var cluster: ClusterSpec { stateReader.cluster }
 
-  /// Reads the files that the spec names; a site with charts may be down.
+  /// Checks that the files named in the spec are readable; a failed download is only a warning.
   package func checkFiles() async throws {
     _ = try RegistryFiles(readFor: cluster.registries)
     _ = try UserFiles(reading: cluster.namedFiles).checkAuditPolicy(of: cluster)
@@ -51,7 +51,8 @@ package struct RestoreObserver: Sendable {
     var earlier: DataReport?
     if record.id == observedState.restore?.id {
       earlier = try await RestoreValidator(observedState, record, stateReader).earlierReport()
-      // That data may be on a disk that comes back, so no other data gets its ID.
+      // The interrupted restore's data is missing, so start over with a new ID. The old ID must not
+      // be reused, because its data may be on a disk that comes back.
       if earlier == nil { return try await observe(source, mayContinue: false) }
     }
     // The check fails if new nodes cannot resolve the endpoint.
@@ -60,7 +61,7 @@ package struct RestoreObserver: Sendable {
     return (try await resources(of: observedState, for: record), record, earlier)
   }
 
-  /// Reads and checks the hosts again: keys, binaries and packages have come, and take space.
+  /// Reads and checks the hosts again, now that keys, binaries and packages use their disk space.
   package func observe(_ record: RestoreRecord) async throws -> ObservedCluster {
     try await resources(of: observer.hosts(), for: record)
   }
@@ -71,7 +72,7 @@ package struct RestoreObserver: Sendable {
     var restored = hosts.record
     var facts = hosts.facts
     restored.etcd = record.etcd
-    // The data of an adopted cluster is not taken over any more.
+    // The restored data replaces that of an adopted cluster, so `up` must not take the latter over.
     for host in facts.keys { facts[host]?.etcdData = nil }
     let observedState: ObservedState = hosts.with(restored).with(facts: facts)
     var found: ObservedCluster = try await observer.observeHosts(of: observedState)
@@ -82,7 +83,7 @@ package struct RestoreObserver: Sendable {
       found = try await observer.observeHosts(of: observedState)
     }
     try PreflightCheck.check(.resources, of: found.observedState, for: .restore)
-    // The state directory keeps this until the cluster stops.
+    // Put back the current record: the restored one takes effect only when the cluster stops.
     found.observedState = found.observedState.with(hosts.record)
     return found
   }
@@ -111,7 +112,7 @@ package struct RestoreObserver: Sendable {
   /// Returns the newest release of the API servers, if the restore changes their binary.
   package func installedRelease(_ found: ObservedCluster) async throws -> KubernetesVersion? {
     let observedState: ObservedState = found.observedState
-    // After an unfinished restore, the binaries say nothing about the data.
+    // After an unfinished restore, the installed binaries may not match the release of etcd's data.
     guard observedState.restore == nil,
       observedState.newBinaries.values.joined().contains(where: {
         $0.path.hasSuffix(APIServer.name)

@@ -22,7 +22,8 @@ struct Restorer: Sendable {
       try await run(work.rawValue, on: hosts) { scripts.script(work, arguments[$0] ?? []) }
     case .record(let restore, let etcd):
       let state: StateDirectory = stateReader.state
-      // The data names previous hosts, which may run the original cluster.
+      // Forget the hosts that are not in the spec. The restored data still names them, but they may
+      // be running the original cluster.
       if restore?.phase == .serving {
         try state.forgetHosts(state.previousHosts(of: observedState.cluster).map(\.name))
         try state.recordHosts(of: observedState, at: .restored)
@@ -36,7 +37,9 @@ struct Restorer: Sendable {
     try await run("end", on: hosts) { _ in EtcdRestore.end }
   }
 
-  /// A worker that fails must not keep the cluster stopped; the next plan leaves it out.
+  /// Runs a script on `hosts`; a failure is fatal on a server, and a warning on a worker.
+  ///
+  /// A broken worker must not keep the cluster stopped. The next plan skips it.
   private func run(
     _ name: String,
     on hosts: [String],

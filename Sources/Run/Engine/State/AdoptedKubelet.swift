@@ -4,7 +4,9 @@ import Components
 package import Spec
 import Values
 
-/// The settings of a kubelet as `adopt` has found them; on its host, they may be in any file.
+/// The settings of a kubelet as `adopt` found them.
+///
+/// They are recorded because they may be in any file on the host.
 struct AdoptedKubelet: Sendable, Equatable, Codable {
   private let config: String
   private let flags: [String: [String]]

@@ -5,7 +5,7 @@ package import Values
 
 /// The address of a host that has no `nodeIP` in the spec.
 package struct ChosenAddress: Sendable, Equatable, Codable {
-  /// The keys of a host that lead to its address; the choice holds while they stay the same.
+  /// The spec fields that determined the address, which is reused as long as they are unchanged.
   package struct Source: Sendable, Equatable, Codable {
     private var ssh: SSHSpec?
     private var interface: String?

@@ -21,7 +21,7 @@ package struct ClusterSecrets {
   package private(set) var unreadable: [String] = []
   private let decrypts: Bool
 
-  /// Without `decrypts`, an encrypted file counts only if this run has opened it already.
+  /// Collects the secrets; without `decrypts`, it skips encrypted files that are not yet decrypted.
   package init(of cluster: ClusterSpec, state: StateDirectory?, decrypts: Bool = false) {
     self.decrypts = decrypts
     let directories = [state?.pki, cluster.controlPlane.eks?.hybrid?.certificates].compactMap(
@@ -30,7 +30,7 @@ package struct ClusterSecrets {
     for directory in directories {
       for name in (try? FileManager.default.subpathsOfDirectory(atPath: directory)) ?? []
       where name.hasSuffix(".key") || name.hasPrefix("encryption/") {
-        // The name of a key may stand before a colon.
+        // The file may have the form `NAME:KEY`, in which only the key is secret.
         guard let bytes = read("\(directory)/\(name)") else { continue }
         add(line: Array(bytes.split(separator: UInt8(ascii: ":")).last ?? []))
       }

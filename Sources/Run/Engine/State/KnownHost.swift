@@ -19,14 +19,14 @@ package struct KnownHost: Sendable, Equatable, Codable {
   package var nodeIP: IPAddress
   /// In the order of `Role.allCases`.
   package var roles: [Role]
-  /// Whether the user has agreed to remove it, and that is not done.
+  /// Whether the user has confirmed the host's removal, which has not finished yet.
   package var isLeaving = false
   /// The ID of its machine; nil until a run has found or given one.
   package var machine: String?
-  /// nil for a host of the file.
+  /// The host's membership in an open group; nil for a host that the spec lists.
   package var membership: Membership?
 
-  /// nil for the machine that runs Kubewright, which resets itself only if asked.
+  /// Returns nil for the local machine, so that it is reset only on explicit request.
   package init?(_ host: HostSpec) {
     guard let ssh = host.ssh else { return nil }
     name = host.name
@@ -51,14 +51,15 @@ package struct KnownHost: Sendable, Equatable, Codable {
       return !observedState.facts.values.contains(where: facts.isSameSystem)
         && !observedState.cluster.hosts.contains(where: hasLogin)
     }
-    // `up` may be about to rename the host.
+    // If a host of the spec has the same identity, the machine is being renamed, not removed.
     return identity == MachineIdentity(id: machine ?? identity.id, host: name)
       && !observedState.facts.values.contains { $0.identity == identity }
   }
 
-  /// Compares its machine with the one that a spec has under its name.
+  /// Returns whether the probed `host` is the recorded machine, or was replaced by it.
   ///
-  /// A previous machine has no identity if it was down since before Kubewright wrote them.
+  /// A missing identity does not prove a match: a replaced machine has none if it has been down
+  /// since before Kubewright began to write identities.
   func holder(for host: HostSpec, with facts: HostFacts) -> HostRemoval.Holder {
     guard let machine, facts.manifestCluster != nil, facts.identity?.id != machine,
       !hasLogin(of: host)
@@ -66,7 +67,9 @@ package struct KnownHost: Sendable, Equatable, Codable {
     return .successor(nodeIP)
   }
 
-  /// Whether `host` has both of its addresses; private networks often repeat a `nodeIP`.
+  /// Whether `host` has this host's SSH address and `nodeIP`.
+  ///
+  /// The `nodeIP` alone is not enough, because private networks often use the same addresses.
   func isAt(_ host: HostSpec) -> Bool { hasLogin(of: host) && host.nodeIP == nodeIP }
 
   package func hasLogin(of host: HostSpec) -> Bool {
@@ -83,7 +86,9 @@ package enum ResetScope: Sendable {
 }
 
 extension StateRecord {
-  /// Returns the control planes that `specs` have without that role; their machines may be new.
+  /// Returns the recorded control plane hosts that no longer have that role in `specs`.
+  ///
+  /// Their machine IDs are cleared, because the machines may have been replaced.
   func previousControlPlanes(among specs: [HostSpec]) -> [KnownHost] {
     specs.filter { !$0.roles.contains(.controlPlane) }.compactMap { spec in
       guard var known = hosts.first(where: { $0.name == spec.name && $0.hasLogin(of: spec) }),
@@ -115,8 +120,8 @@ extension StateDirectory {
 
   /// Returns the SSH settings of the hosts that have left the spec, as this machine can use them.
   ///
-  /// Another operator may have recorded a key that is not here. Then a key of the spec takes its
-  /// place.
+  /// Another operator may have recorded an identity file that does not exist on this machine. The
+  /// identity file of a current host is used instead.
   package func previousLogins(of cluster: ClusterSpec) throws -> [HostSpec] {
     let present: [SSHSpec] = cluster.hosts.compactMap(\.ssh)
     return try previousHosts(of: cluster).map { known in
@@ -129,7 +134,7 @@ extension StateDirectory {
     }
   }
 
-  /// With a final slash, as the paths of the spec begin.
+  /// The absolute path of the spec's directory, with a trailing slash.
   private var specPathPrefix: String {
     let parts: [Substring] = path.split(separator: "/", omittingEmptySubsequences: false).dropLast(
       2
@@ -141,7 +146,7 @@ extension StateDirectory {
 
   private static var home: String { ProcessInfo.processInfo.environment["HOME"] ?? "/root" }
 
-  /// Returns a path of the spec as every checkout can resolve it.
+  /// Makes a path relative to the spec's directory or to `~`, so that it works in other checkouts.
   private func portable(_ file: String) -> String {
     if file.hasPrefix(specPathPrefix) { return String(file.dropFirst(specPathPrefix.count)) }
     return file.hasPrefix(Self.home + "/") ? "~" + file.dropFirst(Self.home.count) : file
@@ -157,16 +162,18 @@ extension StateDirectory {
 
   /// Returns the known hosts that have left the spec.
   ///
-  /// A host whose `nodeIP` another host has was renamed or is gone: `ObservedState.displacedNodes`
-  /// shows which.
+  /// It omits a host whose `nodeIP` now belongs to another host of the spec. Such a host was
+  /// renamed or is gone; `ObservedState.displacedNodes` shows which.
   package func previousHosts(of cluster: ClusterSpec) throws -> [KnownHost] {
     try knownHosts().filter { known in
       !cluster.hosts.contains { $0.name == known.name || $0.nodeIP == known.nodeIP }
     }
   }
 
-  /// Returns the hosts that have left the spec; none if the run bootstraps a cluster elsewhere,
-  /// because they serve the original.
+  /// Returns the hosts that have left the spec.
+  ///
+  /// The result is empty if the run bootstraps a copy of the cluster on other machines, because the
+  /// recorded hosts still serve the original.
   func previousHosts(in observedState: ObservedState) throws -> [KnownHost] {
     let isCopy: Bool =
       try observedState.etcd?.reusesKeys == true
@@ -174,7 +181,10 @@ extension StateDirectory {
     return isCopy ? [] : try previousHosts(of: observedState.cluster)
   }
 
-  /// Which hosts of etcd a reset reaches; an interrupted one may have wiped them already.
+  /// Returns whether a reset includes current etcd members, only previous ones, or none.
+  ///
+  /// It also consults the record, because an interrupted reset may have wiped the hosts' data
+  /// already.
   package func reach(of observedState: ObservedState) throws -> ResetScope {
     let hosts: [HostSpec] = try observedState.departures.filter { !$0.isReplaced }.map(\.host)
       .filter {
@@ -188,7 +198,7 @@ extension StateDirectory {
     return hosts.contains { record.initialClusters[$0.name] != nil } ? .member : .previousMembers
   }
 
-  /// Whether one of `specs` is where the record has a host with this role.
+  /// Whether one of `specs` has the addresses of a recorded host with this role.
   private func knows(_ role: Role, among specs: [HostSpec]) throws -> Bool {
     try knownHosts().contains { $0.roles.contains(role) && specs.contains(where: $0.isAt) }
   }
@@ -240,7 +250,8 @@ extension StateDirectory {
     try update { record in
       record.noteRemoved(names)
       record.hosts.removeAll { names.contains($0.name) }
-      // The agreed spec may still have these hosts, so timers need their addresses.
+      // Keep the addresses: unattended runs use the last confirmed spec, which may still list these
+      // hosts. Clearing the source makes `up` look the address up again.
       for name in names { record.chosenAddresses?[name]?.source = nil }
       for name in names { record.set(baseline: nil, of: name) }
     }

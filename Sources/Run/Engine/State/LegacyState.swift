@@ -13,17 +13,18 @@ import Foundation
 
 /// The migration from format 0, in which a directory had one JSON file for each kind of record.
 ///
-/// Reading changes nothing. The first write makes `state.json`, and then retires the previous
-/// files. They count until that begins, so either Kubewright version can continue after an
-/// interruption.
+/// Reading changes nothing. The first write creates `state.json`, and then retires the old files.
+/// Until then the old files are authoritative, so both old and new Kubewright versions can continue
+/// after an interruption.
 struct LegacyState {
   let path: String
 
-  /// The files that stay in the directory, because a Kubewright version with format 0 would mistake
-  /// missing files for a new cluster.
+  /// Deliberately invalid files that stop Kubewright versions with format 0 from using the
+  /// directory.
   ///
-  /// That version cannot decode these files, and prints the sentence as the bad value. They are
-  /// recognized by their bytes, so they must never change.
+  /// Those versions would mistake missing files for a new cluster. They fail to decode these files
+  /// instead, and their error quotes the `moved` message. `isRetired` compares the exact bytes, so
+  /// the contents must never change.
   private static let barriers = [
     ("hosts.json", #"[{"name": "", "ssh": {"address": ""}, "nodeIP": "\#(moved)"}]"# + "\n"),
     ("pod-subnets.json", #"{"": "\#(moved)"}"# + "\n"),
@@ -54,7 +55,7 @@ struct LegacyState {
     record.hosts = try read("hosts.json") ?? []
     record.eks = try read("eks.json")
     record.hasPendingChecks = try (read("checks.json") as [String: Bool]?)?["arePending"] ?? false
-    // Only the journal knew what an unfinished run had changed.
+    // In format 0, only the journal recorded which workers an unfinished run had changed.
     let unfinished = Journal.recent(in: path).reversed().prefix { $0.event != "done" }
     record.add(changedWorkers: unfinished.filter { $0.stage == "workers" }.compactMap(\.host))
     return record

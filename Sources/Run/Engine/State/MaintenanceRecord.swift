@@ -13,7 +13,7 @@ import Foundation
 package struct PatchRecord: Sendable, Equatable, Codable {
   package enum Phase: String, Sendable, Codable {
     case idle, upgrading, rebooting
-    /// A run has failed, and no other starts until a person resumes them.
+    /// A run has failed, and no further run starts until a user resumes patching.
     case halted
   }
 
@@ -31,7 +31,7 @@ package struct PatchRecord: Sendable, Equatable, Codable {
 extension StateRecord {
   /// Returns `spec` with the members of its open groups, and the last automatic patch.
   ///
-  /// A host of the file wins over a member with the same name or address.
+  /// A host that the spec lists takes precedence over a member with the same name or address.
   package func completing(_ spec: ClusterSpec) -> ClusterSpec {
     var whole: ClusterSpec = spec
     let listed: [HostSpec] = spec.listedHosts
@@ -58,11 +58,15 @@ extension StateRecord {
 }
 
 extension StateDirectory {
-  /// Forgets members whose nodes are deleted; the hosts of `cluster` still have routes to them.
+  /// Forgets the group members whose Nodes were deleted.
+  ///
+  /// The other hosts of `cluster` are marked as outdated, because they still have routes to these
+  /// members.
   package func forgetMembers(_ names: [String], of cluster: ClusterSpec) throws {
     try update { record in
       record.set(outdatedHosts: cluster.hosts.map(\.name).filter { !names.contains($0) })
-      // Groups can lose thousands of members, so a member is remembered until its subnet is reused.
+      // Groups can lose thousands of members over time. To bound the record, a removed member is
+      // kept only until its pod subnet is reused.
       let subnets: Set<String> = Set(record.podSubnets.keys)
       let kept: [String: RemovedHost] = (record.removedHosts ?? [:]).filter {
         $0.value.group == nil || subnets.contains($0.key)

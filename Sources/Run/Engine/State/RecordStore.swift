@@ -22,7 +22,7 @@ package protocol RecordStore: Sendable {
 /// `state.json` and `facts/`.
 final class RecordFiles: RecordStore {
   private let path: String
-  /// The file as it was read last, because a run asks often and large records decode slowly.
+  /// A cache of the decoded file, because runs read it often and large records decode slowly.
   private let last = Mutex<(bytes: Data, record: StateRecord)?>(nil)
   private let writer = Mutex(())
 
@@ -67,7 +67,8 @@ final class RecordFiles: RecordStore {
 
   func record(_ facts: HostFacts, of host: String) throws {
     let file = "\(path)/facts/\(host).json"
-    // Free space differs in nearly every run, and each write waits for the disk twice.
+    // Skip the write if only the free space has changed slightly. It differs in nearly every run,
+    // and each write syncs to disk twice.
     let recorded: HostFacts? = try? JSONRecord.read(file)
     if var known = recorded, known.freeMiB >= 1024, known.freeMiB / 1024 == facts.freeMiB / 1024 {
       known.freeMiB = facts.freeMiB

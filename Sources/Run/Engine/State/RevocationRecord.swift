@@ -13,11 +13,13 @@ package struct RevocationRecord: Sendable, Equatable, Codable {
 
   package var hosts: [String]
   package var includesOperator: Bool
-  /// Whether a holder has more than the certificates of a worker.
+  /// Whether a revoked host or operator had more credentials than a worker's certificates.
   package var replacesAllKeys: Bool
   /// The stage that has begun last.
   package var stage: Stage = .isolating
-  /// Whether the stages run once more, because a holder may have the keys of an unfinished rotation.
+  /// Whether the stages run a second time.
+  ///
+  /// That is necessary if the revoked party may also have the new keys of an unfinished rotation.
   package var repeats: Bool = false
 
   package init(hosts: [String], includesOperator: Bool, replacesAllKeys: Bool) {
@@ -59,9 +61,10 @@ extension StateRecord {
       || hosts.contains { $0.name == host.name && $0.roles != [.worker] }
   }
 
-  /// Returns the rule for the key of a host that has `accept-new`; nil leaves it to known_hosts.
+  /// Returns how to verify the SSH key of a host with `accept-new`; nil means to use known_hosts.
   ///
-  /// A machine that the cluster has or has revoked keeps the rule that last verified it.
+  /// A known or revoked machine is never trusted on first use again. It keeps the rule that last
+  /// verified it.
   package func hostKey(of host: HostSpec) -> String? {
     if let known = hosts.first(where: { $0.name == host.name && $0.hasLogin(of: host) }) {
       return known.ssh.hostKey

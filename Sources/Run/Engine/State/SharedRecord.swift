@@ -12,14 +12,15 @@ package import Foundation
 
 /// This machine's record of the state that operators share on the control-plane hosts.
 package struct SharedRecord: Sendable, Codable {
-  /// Counts the copies that anybody has stored.
+  /// The version of the shared state, which increases with each upload by any operator.
   package var version: Int
   /// The digest of the keys and records in that copy.
   package var digest: Digest
-  /// The key that encrypts the copies, as the program that makes them writes it.
+  /// The key that encrypts the shared state, in the format of the encryption program.
   package var key: Data
-  /// The copies of the next version that hosts may have stored without an answer: the digest of each
-  /// one's keys and records, by that of its encrypted file.
+  /// Uploads of the next version that hosts may have stored without confirming it.
+  ///
+  /// Maps the digest of each encrypted file to the digest of the keys and records in it.
   package var sent: [String: Digest]?
 
   package init(version: Int, digest: Digest, key: Data) {
@@ -32,9 +33,10 @@ package struct SharedRecord: Sendable, Codable {
 extension StateDirectory {
   private static let sharedFile = "shared.json"
 
-  /// Optimized builds of Swift 6.3 crash if a task-local value is a bare closure.
+  /// The callbacks with which a run uploads the shared state and confirms its lock.
   ///
-  /// Source: swiftlang/swift, pull request 88321.
+  /// They are wrapped in a struct because optimized builds of Swift 6.3 crash if a task-local value
+  /// is a bare closure. Source: swiftlang/swift, pull request 88321.
   package struct Sharing: Sendable {
     let push: @Sendable () async throws -> Void
     let confirmLock: @Sendable (_ writes: Bool) async throws -> Void
@@ -51,15 +53,15 @@ extension StateDirectory {
   /// Stores the state on the hosts; set while a run holds the locks of shared state.
   @TaskLocal package static var sharing: Sharing?
 
-  /// Lets other machines continue from the present record, if the state is shared.
+  /// Uploads the state to the hosts if it is shared, so that another machine can resume the run.
   ///
-  /// A run calls it after it has written the record, and before it acts on it.
+  /// A run calls this after it has written the record, and before it acts on that record.
   /// - Throws: `Failure` (`state`) if somebody else has stored a version since.
   package func share() async throws { try await Self.sharing?.push() }
 
-  /// Takes the operators' lock again where the run has lost it, if the state is shared.
+  /// Reacquires the operator lock on hosts where the run has lost it, if the state is shared.
   ///
-  /// If the run `writes` next, this also waits for the answers of previous control planes.
+  /// If the next step `writes`, this also waits for the answers of previous control plane hosts.
   /// - Throws: `Failure` or `Failures` if the run must stop.
   package func confirmLock(writes: Bool = true) async throws {
     try await Self.sharing?.confirmLock(writes)
@@ -80,12 +82,12 @@ extension StateDirectory {
     return record
   }
 
-  /// The newest version of the shared state that has nothing new for this directory.
+  /// Returns the version of the shared state with which this directory is up to date.
   package func sharedVersion() throws -> Int {
     try shared()?.version ?? read().abandonedVersion ?? 0
   }
 
-  /// Checks that this machine has the newest version, which is that of a host.
+  /// Checks that the local state is not older than `version`, which a host has reported.
   /// - Throws: `Failure` (`state`).
   package func requireNewest(_ version: Int) throws {
     if try version > sharedVersion() { throw KeyChecks.outdated(path) }

@@ -27,9 +27,9 @@ extension StateDirectory {
     }
   }
 
-  /// Whether an `up` has made all its changes in the last ten minutes, and has not passed its checks.
+  /// Whether an `up` finished its changes in the last ten minutes, but did not pass its checks.
   ///
-  /// A later fault may be one that `up` repairs.
+  /// After more time, a fault may be a new one that another `up` would repair.
   package var hasJustFailedChecks: Bool {
     let journal = try? FileManager.default.attributesOfItem(atPath: path + "/journal.jsonl")
     guard let end = journal?[.modificationDate] as? Date, let record = try? read() else {

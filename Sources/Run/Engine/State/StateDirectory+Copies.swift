@@ -41,10 +41,11 @@ extension StateDirectory {
   /// Installs the credentials and the record of an unpacked archive.
   package func install(_ copy: StateDirectory) throws { try install(copy.read(), keysOf: copy) }
 
-  /// Installs the credentials and the record of a backup; a cluster that is restored elsewhere must
-  /// not find the original's hosts.
+  /// Installs the credentials and the record of a backup, without the backup's list of hosts.
   ///
-  /// So the known hosts gain only those of `specs` that may still have a previous API server.
+  /// A cluster that is restored elsewhere must not contact the original's hosts. The only hosts
+  /// taken from the backup are those in `specs` that may still run an API server from their
+  /// previous role.
   package func install(backup copy: StateDirectory, for specs: [HostSpec]) throws {
     var record: StateRecord = try copy.read()
     let known: [KnownHost] = try read().hosts
@@ -56,7 +57,7 @@ extension StateDirectory {
     try install(record, keysOf: copy)
   }
 
-  /// Takes the backup's record of the hosts whose keys `specs` leave to the record.
+  /// Copies the backup's host records, with their SSH keys, for hosts that use `accept-new`.
   package func installHostKeys(of copy: StateDirectory, for specs: [HostSpec]) throws {
     let hosts: [KnownHost] = try copy.read().hosts.filter { known in
       specs.contains {
@@ -73,7 +74,7 @@ extension StateDirectory {
   private func install(_ record: StateRecord, keysOf copy: StateDirectory) throws {
     try create()
     try update { $0 = record }
-    // Last, because a directory with keys counts as complete.
+    // Install the keys last, because a directory with keys counts as complete.
     try replaceKeys { try FileManager.default.moveItem(atPath: copy.pki, toPath: $0) }
   }
 

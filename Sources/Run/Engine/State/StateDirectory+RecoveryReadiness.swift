@@ -22,10 +22,10 @@ extension StateDirectory {
     try write(try JSONRecord.encode(mark), to: LastBackup.file)
   }
 
-  /// Where else the present keys are; a file that cannot be read proves no copy.
+  /// Where a copy of the current keys exists; an unreadable file counts as no copy.
   package var keyCopies: RecoveryReadiness.Keys {
     guard hasAuthorities else { return .notHere }
-    // The hosts may lack the latest changes.
+    // Compare digests, because the shared state on the hosts may lack the latest local changes.
     if let stored = try? shared(), stored.digest == (try? digest()) { return .shared }
     guard let mark = backupMark, mark.keys == (try? lastingKeys()) else { return .onlyHere }
     return .inBackup
@@ -51,7 +51,7 @@ extension StateDirectory {
     do { return try JSONRecord.read("\(path)/\(LastBackup.file)") } catch { return nil }
   }
 
-  /// The digest of the keys without the leaves, which `up` can issue again.
+  /// Returns the digest of the keys without the leaf certificates, which `up` can issue again.
   private func lastingKeys() throws -> Digest {
     let leaves: [String] = ["certs/", "csr/", "keys/"]
     let lines: [String] = try keyLines().filter { line in !leaves.contains { line.hasPrefix($0) } }

@@ -155,7 +155,7 @@ package struct StateDirectory: Sendable {
     if !isReadOnly { try create() }
     var attempt: FileLock? = try FileLock(path + "/lock", isReadOnly: isReadOnly)
     if attempt == nil {
-      // `isLocked` holds the lock for an instant.
+      // Retry once, because another process's `isLocked` holds the lock for an instant.
       usleep(50_000)
       attempt = try FileLock(path + "/lock", isReadOnly: isReadOnly)
     }
@@ -167,8 +167,9 @@ package struct StateDirectory: Sendable {
         remedy: "wait until that run finishes, then run the same command again"
       )
     }
-    // The lock may be new, and earlier versions have left files to root. Other directories are the
-    // disks of lab hosts, if the cluster's name is `lab`.
+    // Restore file ownership: the lock file may be new, and earlier versions left files owned by
+    // root. Skip other subdirectories, which are the disks of lab hosts if the cluster is named
+    // `lab`.
     for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []
     where ["pki", "facts", "lock"].contains(name) || name.contains(".") {
       StateOwner.keep("\(path)/\(name)")
@@ -185,7 +186,7 @@ package struct StateDirectory: Sendable {
     _ body: () async throws -> Result
   ) async throws -> Result {
     let isReadOnly = onlyReads && exists && access(path, W_OK) != 0
-    // Every run that can write here creates the file first.
+    // Without a lock file no writer is active, because every writer creates that file first.
     if isReadOnly, access(path + "/lock", F_OK) != 0 { return try await body() }
     let lock = try lock(isReadOnly: isReadOnly)
     defer { withExtendedLifetime(lock) {} }

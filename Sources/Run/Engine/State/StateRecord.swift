@@ -32,20 +32,23 @@ package struct StateRecord: Sendable, Equatable, Codable {
   var adoptedKubelets: [String: AdoptedKubelet]?
   /// The EKS cluster that the last run found.
   package var eks: EKSMembership?
-  /// The text of the spec that the user last agreed to apply, for runs without a user.
+  /// The text of the spec that the user last confirmed, which unattended runs use.
   package var agreedSpec: String?
-  /// The addresses that this spec leaves out, by host name; nil if it has them all.
+  /// The addresses chosen for hosts without a `nodeIP` in that spec, by name; nil if there are
+  /// none.
   package var chosenAddresses: [String: ChosenAddress]?
   /// The previous specs, the oldest first; nil if there were none.
   package var replacedSpecs: [ReplacedSpec]?
-  /// The files that the spec named when `up` last changed something.
+  /// A keyed digest of the files that the spec referenced when `up` last changed something.
   package var agreedFiles: SavedPlan.KeyedDigest?
   /// The last git checkout from which `up` has changed something; nil if there was none.
   package var appliedCommit: AppliedCommit?
   /// Whether a run has changed the cluster, and its checks have not passed since.
   package var hasPendingChecks = false
-  /// nil while `etcd.snapshots.copy` is as an earlier Kubewright has installed it, without a test
-  /// run.
+  /// Whether `up` tests the command `etcd.snapshots.copy`.
+  ///
+  /// It stays nil while the command is unchanged since an older Kubewright installed it without a
+  /// test.
   package var triesCopy: Bool?
   /// nil unless an `up` has begun to change the cluster, and has not applied its last plan.
   package var unfinishedRun: UnfinishedRun?
@@ -56,13 +59,14 @@ package struct StateRecord: Sendable, Equatable, Codable {
   /// The health baseline of each changed host, until it passes its health check; nil if there is
   /// none.
   package private(set) var baselines: [String: Baseline]?
-  /// The ready pods before each drain, until they are back; nil if there is none.
+  /// The counts of ready pods before each drain, kept until the pods recover; nil if there are
+  /// none.
   var replicas: [Replicas]?
-  /// The nodes, and the addresses of API servers, that `up` has left outside the spec; nil if none.
+  /// The nodes and API server addresses that outlasted `up` but are not in the spec; nil if none.
   var strays: [String]?
-  /// The identities of the workloads that runs have changed, until they run; nil if there is none.
+  /// The identities of changed workloads whose rollout has not finished; nil if there are none.
   package var pendingRollouts: [String]?
-  /// The workers whose services have not worked since kube-proxy began to leave; nil if none.
+  /// The workers that have not passed the Service check since kube-proxy's removal began, or nil.
   package var uncheckedServices: [String]?
   /// The workers whose rebuild the user has agreed to, until it is complete; nil if there is none.
   package private(set) var rebuilds: [String]?
@@ -80,13 +84,17 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package internal(set) var removedHosts: [String: RemovedHost]?
   /// The name, SSH address and host key of each revoked host; nil if there is none.
   var revokedLogins: [String]?
-  /// The last version of the shared state that a recovery has ended; a host may return with it.
+  /// The last version of the shared state that `state recover` abandoned.
+  ///
+  /// A host that was down may come back with that version, which must not count as newer.
   package var abandonedVersion: Int?
   /// The hosts that have not learned of the last change of open groups; nil if there is none.
   package private(set) var outdatedHosts: [String]?
   /// nil until `kubewright maintain` has begun a patch or a reboot.
   package var patching: PatchRecord?
-  /// Set where workers once shared keys, so that the Kubewright versions of that time reject the
+  /// Set if the cluster has migrated from shared worker keys to per-node keys.
+  ///
+  /// Kubewright versions that use shared keys do not know this field, and therefore reject the
   /// record.
   package var usesNodeKeys: Bool?
 
@@ -98,14 +106,17 @@ package struct StateRecord: Sendable, Equatable, Codable {
     etcd.isFormed && restore?.id == etcd.identity.id ? restore : nil
   }
 
-  /// Whether a run has left something over, which may be resolved by now.
+  /// Whether a run has recorded unready pods, pending rollouts or strays, which may be fixed by
+  /// now.
   package var hasLeftovers: Bool {
     replicas != nil || pendingRollouts != nil || strays != nil
   }
 
   package var unfinishedRestore: RestoreRecord? { restore?.phase == .ended ? nil : lastRestore }
 
-  /// The last restore if its data has served, in the form that only guards against a repeat.
+  /// The last restore marked as ended, if the cluster has started on its data.
+  ///
+  /// In this form, the record only prevents the same restore from being repeated.
   private var endedRestore: RestoreRecord? {
     guard var last = lastRestore, last.phase != .stopped else { return nil }
     last.phase = .ended

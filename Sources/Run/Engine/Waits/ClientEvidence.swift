@@ -4,16 +4,16 @@ import ClusterAPI
 import Components
 import Planner
 
-/// The open watches from before API servers restart.
+/// The number of open API watches before the API servers restart.
 enum WatchBaseline: Sendable, Equatable {
   case uncounted
   case counted(OpenWatches)
   case unknown
 
   enum Phase: Sendable, Equatable {
-    /// The step may end watches.
+    /// Count the watches before the step, because it may close them.
     case count
-    /// The step may add watches, which would hide missing ones.
+    /// Discard the count, because the step may add watches that would hide missing ones.
     case discard
     case keep
   }
@@ -42,10 +42,11 @@ enum WatchBaseline: Sendable, Equatable {
   }
 }
 
-/// Decides from a series of samples whether all clients have connected again.
+/// Decides from a series of samples whether all API clients have reconnected.
 ///
-/// All watches must be open, and stay so until each leader has renewed its lease. A single sample
-/// could count a watch that the server is about to reject as too old.
+/// All watches must be open, and stay open until the controller manager and the scheduler have
+/// renewed their leader leases. A single sample could count a watch that the server is about to
+/// reject as too old.
 struct ClientEvidence {
   static let leaders = ["kube-controller-manager", "kube-scheduler"]
 
@@ -54,14 +55,14 @@ struct ClientEvidence {
   /// Source: the backoff in reflector.go of client-go.
   static let backoff = Duration.seconds(60)
 
-  /// How long after the servers' start drains wait for the evidence.
+  /// How long drains wait for clients to reconnect, counted from the start of the API servers.
   ///
-  /// A client pauses a second time if the new server rejects its watch as too old. So a missing
-  /// watch doubles the time.
+  /// A client backs off a second time if the new server rejects its watch as too old, so the limit
+  /// doubles while a watch is missing.
   private(set) var limit = Self.backoff
 
   private let baseline: OpenWatches
-  /// The renewals at the time when the watches became complete.
+  /// The renewal times of the leader leases when the watch count first matched the baseline.
   private var first: [String: String] = [:]
 
   init(baseline: OpenWatches) { self.baseline = baseline }

@@ -7,22 +7,25 @@ import Planner
 import Spec
 import Values
 
-/// The starts of API servers after which all clients have connected again, for all plans of a run.
+/// Remembers the API server restarts after which all clients have reconnected.
+///
+/// All plans of a run share it, so that they do not wait twice for the same restart.
 actor ReconnectedServers {
   private var starts: [String: String] = [:]
 
   func record(_ found: [String: ServiceStart]) { starts = found.mapValues { $0.earliest } }
 
-  /// Returns the age of the youngest server that has started since.
+  /// Returns the shortest uptime among the API servers that have restarted since `record`.
   func youngest(of found: [String: ServiceStart]) -> Duration? {
     let known = starts
     return found.filter { known[$0.key] != $0.value.earliest }.map { $0.value.age }.min()
   }
 }
 
-/// Waits until kubelets, proxies and controllers follow the API servers that have restarted.
+/// Waits until kubelets, kube-proxy and controllers have reconnected to restarted API servers.
 ///
-/// Until then a proxy sends requests to pods that have moved, and a kubelet does not terminate them.
+/// A drain is unsafe before then: kube-proxy would send traffic to evicted pods, and kubelets would
+/// not terminate them.
 struct ClientHealth {
   let health: StageHealth
   let followed: ReconnectedServers
@@ -41,7 +44,8 @@ struct ClientHealth {
     let turn = WatchBaseline.turn(before: step, servers: servers)
     if turn == .discard { return .unknown }
     guard turn == .count, previous == .uncounted else { return previous }
-    // The count would lack the clients of a server that is left out, and those in their backoff.
+    // Do not count if a server is skipped or has just restarted. The count would miss the skipped
+    // server's clients, and clients that are still backing off.
     guard health.observedState.outage.isEmpty, !gauge.isEmpty else { return .unknown }
     let found = try await health.fleet.apiStarts(on: servers)
     let age = await followed.youngest(of: found) ?? Self.backoff
@@ -66,7 +70,7 @@ struct ClientHealth {
       let renewed = try await renewals()
       let counted = try await watches(of: hosts)
       guard let reason = evidence.add(counted, renewals: renewed) else { break }
-      // Leaders renew every 2 s, so a confirmation that has begun gets the time to finish.
+      // Once the watches are back, allow extra time for the lease renewals, which come every 2 s.
       let grace: Duration = counted == previous ? .seconds(10) : .zero
       guard poll.elapsed < max(rest(of: evidence.limit), .zero) + grace,
         try await poll.again(reason, after: .seconds(2))

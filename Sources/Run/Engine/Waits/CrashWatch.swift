@@ -11,7 +11,8 @@ import Values
 actor CrashWatch {
   /// How many crashes for the same reason count as a crash loop.
   ///
-  /// With a check every few seconds, this takes longer than another host needs to start.
+  /// At one check every few seconds, reaching this count takes longer than another host needs to
+  /// start. A unit that only waits for that host is therefore not reported.
   static let limit = 5
 
   /// A unit that systemd is about to restart.

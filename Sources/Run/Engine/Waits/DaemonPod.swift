@@ -31,7 +31,7 @@ struct DaemonPod: Sendable {
 }
 
 extension KubernetesAPI {
-  /// Returns the pods of DaemonSets on a node by their owners; of two, the one that is ready.
+  /// Returns the DaemonSet pods on a node by owner, preferring a ready pod if an owner has two.
   func daemonPods(on node: String) async throws -> [String: DaemonPod] {
     let path: String = "/api/v1/pods?fieldSelector=spec.nodeName%3D\(node.percentEncoded)"
     let pods: [DaemonPod] = try await list(path, DaemonPod.init).compactMap(\.self)

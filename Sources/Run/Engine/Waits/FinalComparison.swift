@@ -7,9 +7,9 @@ package import Planner
 import Spec
 package import Values
 
-/// Finds what is left over when the steps of a run have ended, and records it until it is resolved.
+/// Finds unready workloads and stray hosts after a run, and records them until they are resolved.
 ///
-/// Amazon EKS has the servers and most nodes of its clusters, so nothing is compared there.
+/// Nothing is compared on Amazon EKS, where the control plane and most nodes are not in the spec.
 package struct FinalComparison: Sendable {
   private let clients: ClusterClients
   private let stateReader: StateReader
@@ -47,7 +47,8 @@ package struct FinalComparison: Sendable {
       changed.compactMap(WorkloadIdentity.init).map(\.name)
     )
     var last: (lags: [PendingCondition], rest: Replicas)?
-    // Waiting longer does not help a pod that no node fits.
+    // The first pass ignores unschedulable pods. The second gives them at most 20 s, because
+    // waiting longer does not help.
     for (limit, needsNodes) in [(timeout, false), (min(timeout, .seconds(20)), true)] {
       let loop = WorkloadWait(timeout: limit, events: stateReader.events)
       let stall: WorkloadWait.Stall? = try await loop.stall(
@@ -69,7 +70,8 @@ package struct FinalComparison: Sendable {
     var found: [Failure] = []
     var strays: [String] = []
     let known: [Failure] = observedState.leaving?.remaining ?? []
-    // An API server enters the service `kubernetes` some seconds after its start, and leaves it likewise.
+    // The endpoints of the `kubernetes` Service lag some seconds behind an API server's start or
+    // stop.
     let loop = WorkloadWait(timeout: min(timeout, .seconds(60)), events: stateReader.events)
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the cluster matches the spec") {
       let (nodes, servers) = try await members()
@@ -88,7 +90,7 @@ package struct FinalComparison: Sendable {
     return found.map { failure in known.first { $0.host == failure.host } ?? failure }
   }
 
-  /// Returns the recorded hosts that still stay in the cluster.
+  /// Returns the stray hosts that an earlier run recorded, and that are still in the cluster.
   package func recordedHosts() async throws -> [Failure] {
     guard let recorded = try state.read().strays else { return [] }
     let (nodes, servers) = try await members()
@@ -97,7 +99,10 @@ package struct FinalComparison: Sendable {
     }
   }
 
-  /// Returns the recorded workloads that are still not ready; with `settles`, the record loses the rest.
+  /// Returns the recorded workloads that are still not ready.
+  ///
+  /// With `settles`, recovered workloads are removed from the record, and pending rollouts are not
+  /// checked.
   package func recordedWorkloads(settles: Bool = false) async throws -> [Failure] {
     let record: StateRecord = try state.read()
     var lags: [PendingCondition] = []
@@ -149,7 +154,7 @@ package struct FinalComparison: Sendable {
     let unlisted: [HostSpec] = observedState.working.hosts(with: .controlPlane).filter {
       !$0.nodeIPs.all.contains(where: servers.contains)
     }
-    // The user may manage that list.
+    // If no API server is listed at all, the user may manage these endpoints, so report nothing.
     if unlisted.count < observedState.apiServers.count {
       found += unlisted.map { failure($0.name, "its API server is not in the service kubernetes") }
     }
@@ -169,12 +174,16 @@ package struct FinalComparison: Sendable {
       .map { failure(TerminalText.escape($0.name), "is an etcd member, but not in the spec") }
   }
 
-  /// Nodes that no spec has had may stay, but an API server has the cluster's keys.
+  /// Returns an error for each removed host that is still in the cluster, and each unknown API
+  /// server.
+  ///
+  /// Nodes that were never in a spec are allowed. Unknown API servers are not, because they have
+  /// the cluster's keys.
   private func strays(_ previous: [KnownHost], _ nodes: [String], _ servers: [IPAddress])
     -> [Failure]
   {
     let own: [IPAddress] = stateReader.cluster.hosts.flatMap(\.nodeIPs.all)
-    // The user may manage the list of servers.
+    // If none of our API servers is listed, the user may manage these endpoints, so ignore them.
     let others: [IPAddress] =
       servers.contains(where: own.contains) ? servers.filter { !own.contains($0) } : []
     let known: [Failure] = previous.compactMap { host in

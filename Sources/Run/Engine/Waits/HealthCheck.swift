@@ -15,7 +15,7 @@ package struct HealthCheck: Sendable {
   package let timeout: Duration
   /// How long EKS may reject the operator: a new access entry takes effect after some seconds.
   package let grace: Duration
-  /// The pause before each call of a watch.
+  /// The interval between calls of the `watch` closure, which looks for permanent problems.
   package let watchInterval: Duration
   /// The names of nodes that differ from their host's name, by host name.
   package let nodeNames: [String: String]
@@ -98,7 +98,7 @@ package struct HealthCheck: Sendable {
 
   /// Whether one of `hosts` waits for a pod network that the user has to install.
   ///
-  /// An operator who may not see the nodes cannot tell.
+  /// Returns false if the user lacks permission to read Nodes.
   package func lacksNetwork(_ hosts: [String]) async throws -> Bool {
     guard awaitsNetwork else { return false }
     do {
@@ -110,18 +110,19 @@ package struct HealthCheck: Sendable {
 
   /// How long a kubelet needs after its registration until it can report that it is healthy.
   ///
-  /// An older one checks itself only once when it gets its pod subnet, and then needs a list of pods,
-  /// which it renews every second.
+  /// An older kubelet checks its health only once when it gets its pod subnet. That check needs the
+  /// list of pods, which the kubelet refreshes every second.
   static func settling(of version: KubernetesVersion) -> Duration? {
     Catalog.standard.has(.fastReadiness, at: version.minor) ? nil : Duration.milliseconds(1500)
   }
 
-  /// A single rejection may come from a token that has just expired.
+  /// How many denials in a row end a wait; a single one may come from a token that just expired.
   private static let rejectionLimit = 3
 
-  /// Returns how long to wait after a check of this duration, which grows with the cluster.
+  /// Returns the pause before the next poll, which is longer for the slow checks of large clusters.
   ///
-  /// The pause adds at most a quarter to the time that the run has `waited` so far.
+  /// It is between 200 ms and 5 s. Within that range, it is at most a quarter of the time `waited`
+  /// so far.
   static func pause(after check: Duration, waited: Duration) -> Duration {
     min(max(.milliseconds(200), min(check * 5, waited / 4)), .seconds(5))
   }
@@ -202,7 +203,8 @@ package struct HealthCheck: Sendable {
       }
       let least = Duration.seconds(rejections > 0 ? 1 : 0)
       guard lastingProblem == nil, try await poll.again(latest, after: max(pause, least)) else {
-        // Callers replace the remedy with their own.
+        // The timeout hint goes into the message, because callers replace the remedy with their
+        // own.
         let more =
           lastingProblem == nil ? " (\(MinimumTimeout.option(beyond: timeout)) waits longer)" : ""
         throw Failure(

@@ -4,7 +4,7 @@ import Findings
 import Planner
 import Values
 
-/// Compares one host with its baseline, as often as it is read.
+/// Compares one host with its health baseline across repeated polls.
 struct HostComparison {
   let baseline: Baseline
   let tolerated: Set<String>
@@ -22,7 +22,10 @@ struct HostComparison {
   /// The DaemonSets that must be ready again.
   var daemonSets: [String] { baseline.daemonSets.keys.filter { !tolerated.contains($0) }.sorted() }
 
-  /// `lacking` are the DaemonSets that want more pods than they have; the others may have left.
+  /// Returns the DaemonSets of the baseline that are not yet stable on this node.
+  ///
+  /// `lacking` names the DaemonSets that have fewer pods than they want. A missing pod of any other
+  /// DaemonSet is fine, because it may have been removed on purpose.
   mutating func regressions(
     among pods: [String: DaemonPod],
     lacking: Set<String>,
@@ -41,7 +44,7 @@ struct HostComparison {
         )
       }
       guard pod?.start != baseline.daemonSets[name] else {
-        // The API keeps a pod's last status until the kubelet reports it.
+        // After a reboot, an unchanged pod status is stale: the kubelet has not reported it yet.
         let text: String = "the DaemonSet \(name) has not started since the reboot"
         return bootID == baseline.bootID ? nil : PendingCondition(name: name, text: text)
       }

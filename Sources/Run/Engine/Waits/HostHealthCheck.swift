@@ -56,7 +56,7 @@ struct HostHealthCheck {
       }
     }
     if let baseline = try await unlessDown(read) { return baseline }
-    // The last host's server may have closed the connection.
+    // Retry once: the API server on the previously changed host may have closed the connection.
     try await Time.sleep(for: min(.seconds(1), healthCheck.timeout))
     do { return try await read() } catch let failure as Failure {
       let why: String = failure.why ?? failure.what
@@ -123,7 +123,10 @@ struct HostHealthCheck {
   /// Returns the hosts that have a baseline, whose nodes stay cordoned.
   func held() throws -> Set<String> { Set((try state.read().baselines ?? [:]).keys) }
 
-  /// Returns the regressions of the hosts that have some; the diagnosis is slower, so it comes second.
+  /// Returns the regressions by host.
+  ///
+  /// DaemonSets are checked first. The slower diagnosis runs only on the hosts that pass that
+  /// check.
   private func compare(_ open: inout [String: HostComparison]) async throws -> [String:
     [PendingCondition]]
   {

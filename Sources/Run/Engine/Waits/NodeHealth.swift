@@ -58,7 +58,7 @@ struct NodeHealth {
       try await healthCheck.until(what, nodesOf: hosts, watch, problem)
       guard !doubtful.isEmpty else { return }
       try await healthCheck.until(what, host: nil, watch) { try await leaseProblem(doubtful) }
-      // A kubelet has reported its node this long after its first lease.
+      // A kubelet posts its node status within this time after its first lease renewal.
       try await Time.sleep(for: min(.seconds(1), healthCheck.timeout))
       try await healthCheck.until(what, nodesOf: hosts, watch, problem)
     }
@@ -77,7 +77,7 @@ struct NodeHealth {
     do {
       try await awaitReports(of: hosts)
     } catch let failure as Failure where failure.kind.isAccessDenied {
-      // An operator of EKS may lack permission to see nodes, but the hosts see their own.
+      // On EKS, the user may not be allowed to read Nodes, but each host can read its own Node.
       try await health.pass(.nodes, hosts: hosts)
     }
   }
@@ -88,8 +88,8 @@ struct NodeHealth {
 
   /// Names the hosts whose kubelets have not renewed their leases since they started.
   ///
-  /// Reports have whole seconds, so the last one of the previous kubelet can look like the first one
-  /// of the new kubelet. Leases have microseconds.
+  /// Node status timestamps have whole seconds, so the old kubelet's last report can look like the
+  /// new kubelet's first. Lease timestamps have microseconds.
   private func leaseProblem(_ starts: [String: ServiceStart]) async throws -> String? {
     do {
       return try await healthCheck.clients.withAnyAPI { api in
@@ -101,13 +101,13 @@ struct NodeHealth {
         return waiting.reason
       }
     } catch let failure as Failure where failure.kind.isAccessDenied {
-      // An operator of EKS may have permission for nodes only.
+      // On EKS, the user may be allowed to read Nodes but not Leases.
       return nil
     }
   }
 
-  /// Waits until kube-proxy has written its rules: a node is Ready even while it reaches no
-  /// service.
+  /// Waits until kube-proxy has written its rules, because a node can be Ready before Services
+  /// work.
   func awaitProxies(on hosts: [String]) async throws {
     var waiting = hosts
     var unknown: [String] = []

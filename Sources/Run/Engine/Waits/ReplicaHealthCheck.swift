@@ -8,8 +8,10 @@ import Values
 /// waits for them too.
 struct ReplicaHealthCheck {
   enum Phase {
-    /// Hosts are about to lose their pods. Their earlier counts are checked later, because this may
-    /// be the repair.
+    /// The hosts are about to be drained, so only the counts of other hosts are checked.
+    ///
+    /// Their own earlier counts are checked afterwards, because this change may be what repairs
+    /// them.
     case before
     case after
   }
@@ -22,7 +24,10 @@ struct ReplicaHealthCheck {
   let healthCheck: HealthCheck
   let stateReader: StateReader
 
-  /// Returns the counts to wait for; pods may need the `held` hosts, which are still cordoned.
+  /// Returns the recorded counts to wait for in this phase.
+  ///
+  /// Counts of other `held` hosts are skipped, because their pods may need those still cordoned
+  /// nodes.
   static func due(_ all: [Replicas], _ moment: Phase, _ hosts: [String], held: Set<String>)
     -> [Replicas]
   {
@@ -33,15 +38,19 @@ struct ReplicaHealthCheck {
     }
   }
 
-  /// Returns the `hosts` that may take no pods; a server has a baseline long before its drain.
+  /// Returns those of `hosts` whose Node is cordoned or missing.
   ///
-  /// Closed hosts shorten waits, so there are none if the `nodes` could not be read.
+  /// A health baseline alone does not imply a cordon, because a server gets one long before its
+  /// drain. The result exempts pods from waits, so it is empty if the `nodes` could not be read.
   static func closed(_ hosts: Set<String>, nodes: [String: NodeStatus]?) -> Set<String> {
     guard let nodes else { return [] }
     return hosts.filter { nodes[$0]?.isSchedulable != true }
   }
 
-  /// Only a repair, or an operator of EKS, who may lack access, continues without a count.
+  /// Counts the ready replicas of the workloads that have pods on `hosts`.
+  ///
+  /// A failure returns nil during a repair, and on EKS, where the user may lack access. Otherwise
+  /// it throws.
   static func count(on hosts: [String], isRepair: Bool, _ healthCheck: HealthCheck) async throws
     -> Replicas?
   {
@@ -62,7 +71,8 @@ struct ReplicaHealthCheck {
     let workers: Set<String> = Set(healthCheck.clients.cluster.hosts(with: .worker).map(\.name))
     for counts in Self.due(try stored(), moment, hosts, held: held) {
       let nodesLeave: Bool = !workers.isSuperset(of: counts.hosts)
-      // Pods that need a node which the user has cordoned hold up only the next drain.
+      // If the user has cordoned the node, do not wait for unschedulable pods now. Keep the counts,
+      // so that these pods block the next drain instead.
       let isPostponed: Bool =
         moment == .after && !nodesLeave ? try await !closed(Set(counts.hosts)).isEmpty : false
       try await healthCheck.workloads.until("the pods are ready again", remedy: Self.remedy) {

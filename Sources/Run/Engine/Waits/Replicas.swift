@@ -3,15 +3,16 @@
 import ClusterAPI
 import Values
 
-/// How many ready pods workloads had before a run began, or ended some of their pods.
+/// The number of ready pods of each workload before a run or a drain.
 ///
-/// A pod with a local volume starts only when its node is uncordoned. If the next node followed at
-/// once, a workload without a disruption budget would lose its next pod before that.
+/// A pod with a local volume starts only when its node is uncordoned. If the next node were drained
+/// immediately, a workload without a disruption budget would lose a second pod before the first is
+/// back.
 package struct Replicas: Sendable, Equatable, Codable {
-  /// A pod that fails after this many seconds has another cause.
+  /// How many seconds the counts are valid; later pod failures are not attributed to the run.
   private static let lifetime: Int64 = 24 * 3600
 
-  /// Empty for the counts of a whole run, which do not block a drain.
+  /// The drained hosts; empty for the counts of a whole run, which do not block a drain.
   let hosts: [String]
   /// In seconds since 1970.
   private let counted: Int64
@@ -58,8 +59,9 @@ package struct Replicas: Sendable, Equatable, Codable {
 
   /// Returns the workloads that have fewer ready pods than before, although they want more.
   ///
-  /// No pod shows this if a webhook, a quota or Pod Security refuses the successors. After
-  /// `nodesLeave`, a StatefulSet may wait in vain for a pod that cannot end or start.
+  /// This catches replacements that a webhook, a quota or Pod Security rejects, for which no Pod
+  /// object exists. With `nodesLeave`, workloads with an unschedulable or terminating pod are
+  /// ignored, because a StatefulSet may wait for that pod forever.
   func short(_ owners: [Workload], among all: [NodePod], nodesLeave: Bool) -> [Workload] {
     let now: [String: Int] = Self.countReady(all)
     let stuck: [NodePod] = nodesLeave ? all.filter { $0.isUnschedulable || $0.isLeaving } : []
@@ -103,8 +105,9 @@ package struct Replicas: Sendable, Equatable, Codable {
     return (found.map(\.lag), rest)
   }
 
-  /// Only the owners show whether a pod that is gone should come back; an operator of EKS may get
-  /// none.
+  /// Lists the ReplicaSets and StatefulSets, whose specs tell whether a missing pod should return.
+  ///
+  /// The result is empty if access is denied on EKS.
   private func owners(_ clients: ClusterClients) async throws -> [Workload] {
     do {
       return try await clients.withAnyAPI { api in
@@ -133,7 +136,7 @@ extension ClusterClients {
   /// Returns the pods that should keep running, in these namespaces or in all.
   func replicas(in namespaces: [String]?) async throws -> [NodePod] {
     guard namespaces != [] else { return [] }
-    // Jobs leave thousands of finished pods.
+    // Exclude the pods of Jobs, which can leave thousands of finished pods.
     let query: String = "pods?fieldSelector=" + "spec.restartPolicy=Always".percentEncoded
     let places: [String] = namespaces?.map { "namespaces/\($0.percentEncoded)/" } ?? [""]
     return try await withAnyAPI { api in

@@ -11,7 +11,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Waits for what `upgrade.between` names.
+/// Waits for the workloads and the command that `upgrade.between` configures.
 ///
 /// Each wait throws `Failure` (`deadline`) with the latest reason.
 struct RolloutChecks: Sendable {
@@ -29,7 +29,7 @@ struct RolloutChecks: Sendable {
 
   private var timeout: Duration { .seconds(clients.cluster.upgrade.between.timeout) }
 
-  /// Waits for both parts before a rotation restarts these workloads.
+  /// Runs both checks of `upgrade.between` before a rotation restarts the named workloads.
   func wait(beforeWorkloads names: [String]) async throws {
     let between: RolloutChecksSpec = clients.cluster.upgrade.between
     if !between.workloads.isEmpty { try await wait(for: between.workloads, before: names) }

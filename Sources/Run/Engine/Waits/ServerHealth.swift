@@ -46,7 +46,7 @@ struct ServerHealth {
       let port = health.observedState.cluster.controlPlane.port
       return try await healthCheck.clients.serves(.apiServer(host: host), on: host, port: port)
     } catch let failure as Failure where failure.kind == .unreachable {
-      // The server has just been ready, so this ends soon.
+      // The server has just passed its readiness check, so treat this as transient and poll again.
       return false
     }
   }

@@ -5,9 +5,9 @@ import Planner
 import Spec
 import Values
 
-/// Waits until services work on nodes that kube-proxy has left.
+/// Waits until Services work on nodes from which kube-proxy was removed.
 ///
-/// It connects to services that the cluster has, so it needs no image and leaves nothing behind.
+/// It connects to existing Services, so it needs no image and leaves nothing behind.
 struct ServiceHealth {
   let health: StageHealth
 
@@ -62,7 +62,8 @@ struct ServiceHealth {
       return "it does not reach the service kubernetes at \(address.host):443"
     }
     if let peer {
-      // A port that fails on the other node too has no pods, or a firewall closes it.
+      // Test only node ports that work on the peer. The others have no pods, or a firewall blocks
+      // them.
       let there = try await connect(from: node, to: peer.spec.nodeIP, ports)
       let served = zip(ports, there).filter { $0.1 == .open }.map { $0.0 }
       let here = try await connect(from: peer, to: node.spec.nodeIP, served)

@@ -20,7 +20,7 @@ struct StageHealth: Sendable {
         try await healthCheck.pass(stage, hosts: hosts, watch: $0)
       }
     }
-    // An operator of EKS may lack permission to see nodes, but the hosts see their own.
+    // On EKS, the user may not be allowed to read Nodes, but each host can read its own Node.
     let poll = Poll(
       until: "the hosts report that they are Ready",
       timeout: healthCheck.timeout,
@@ -109,7 +109,10 @@ struct StageHealth: Sendable {
     }
   }
 
-  /// The scheduler and the controller manager may crash until the API server is ready.
+  /// Returns a crash loop detector for the units of a stage.
+  ///
+  /// It ignores the scheduler and the controller manager, which may crash until the API server is
+  /// ready.
   private func watch(_ stage: Stage, _ hosts: [String]) -> CrashWatch {
     var watched: [String: [String]] = [:]
     for host in hosts {

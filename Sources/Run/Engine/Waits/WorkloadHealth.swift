@@ -12,7 +12,9 @@ import Values
 struct HealthBaselines {
   var nodes: Set<String> = []
   var pods: [String: [NodePod]] = [:]
-  /// The hosts whose replicas this run has counted; no renewal or restore waits for others.
+  /// The hosts whose replicas this run has counted.
+  ///
+  /// Waits use this list, so that a renewal or a restore does not wait for an earlier run's counts.
   var counted: [String] = []
   /// The hosts whose nodes the API has not deleted.
   var undeleted: [String] = []
@@ -30,8 +32,9 @@ struct HealthBaselines {
     return start
   }
 
-  /// Hands the pods of DaemonSets over to the health check; returns those whose status may be
-  /// outdated.
+  /// Stops tracking the DaemonSet pods on `nodes`, which `HostHealthCheck` covers from here on.
+  ///
+  /// Returns the pods whose kubelet has restarted, because their status may be outdated.
   mutating func takeDaemonPods(on nodes: [String]) -> [NodePod] {
     func isDaemon(_ pod: NodePod) -> Bool { pod.isBound && !pod.isStatic }
     let taken: [NodePod] = nodes.filter(restarted.contains).flatMap { pods[$0] ?? [] }
@@ -39,7 +42,10 @@ struct HealthBaselines {
     return taken.filter(isDaemon)
   }
 
-  /// Without the API, or permission for it, a later stage finds what does not work.
+  /// Records the nodes and pods of `hosts` that are ready now.
+  ///
+  /// If the API is down or denies access, none are recorded, and a later stage reports what is
+  /// broken.
   mutating func add(_ hosts: [String], _ healthCheck: HealthCheck) async throws {
     let found = try await unlessDown { try await healthCheck.nodes(of: hosts) } ?? [:]
     nodes.formUnion(found.values.filter(\.ready).map(\.name))
@@ -116,8 +122,8 @@ struct WorkloadHealth {
       await healthCheck.events(
         .note("the nodes become Ready after you install a pod network\(how)")
       )
-      // No workload can run without a pod network, so no predecessor of a workload is running
-      // either.
+      // Report success, so that replaced objects may be removed: without a pod network, the old
+      // workloads are not running either.
       return true
     }
     // All workers may have been left out.

@@ -19,7 +19,7 @@ extension [PendingCondition] {
   }
 }
 
-/// The one loop that waits for workloads; its rule says which of them lag.
+/// The polling loop for all workload waits; a `rule` closure reports which ones are not ready.
 struct WorkloadWait: Sendable {
   /// The result of one evaluation of a rule.
   struct PollResult {
@@ -64,7 +64,7 @@ struct WorkloadWait: Sendable {
       } catch let failure as Failure
         where failure.kind.isAccessDenied && Time.now < lastAnswer + min(timeout, .seconds(10))
       {
-        // An API server that has just started forbids everything.
+        // Retry for a while: an API server that has just started denies all requests.
         reasons = [failure.why ?? failure.what]
       }
       let pause: Duration = HealthCheck.pause(after: poll.elapsed - start, waited: poll.elapsed)
@@ -98,7 +98,7 @@ struct WorkloadWait: Sendable {
 }
 
 extension WorkloadWait.Stall {
-  /// Its failure, whose remedy ends with the options that accept the lags.
+  /// The failure, with the `--tolerate` options for the pending workloads added to its remedy.
   var offeringOptions: Failure {
     let named: [PendingCondition] = lags.filter { !$0.name.isEmpty }
     return named.isEmpty

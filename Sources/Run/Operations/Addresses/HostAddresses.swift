@@ -14,7 +14,7 @@ package enum AddressLookup: Sendable, Equatable {
   case available
   /// From the record only; new hosts stay without an address.
   case recorded
-  /// Like `recorded`, but a new host gets the IP address of its login.
+  /// Like `recorded`, but a new host gets its SSH address if that is an IP address.
   case assumed
   /// Asks all hosts, which may be new machines with the previous names.
   ///
@@ -61,7 +61,7 @@ struct HostAddresses: Sendable {
     }
     let answers = try await fleet.each(of: asked.map(\.name)) { try await $0.networks() }
     let failures = answers.failures()
-    // A run leaves out a new worker of a running cluster, and needs every other new host.
+    // A run can skip an unreachable new worker of a running cluster, but no other new host.
     let isRunning: Bool = lookup == .usual && (record.etcd.isFormed || record.eks != nil)
     let faults = asked.compactMap { host in
       fault(
@@ -108,7 +108,7 @@ struct HostAddresses: Sendable {
         let source = ChosenAddress.Source(ssh: host.ssh, interface: nil)
         known[host.name] = ChosenAddress(host.nodeIPs, from: source)
       }
-      // These records lack the second IP family.
+      // Use the host records only as a last resort, because they lack the second IP family.
       for host in record.hosts where known[host.name] == nil {
         known[host.name] = ChosenAddress(PerFamily(host.nodeIP), from: nil)
       }
@@ -119,14 +119,16 @@ struct HostAddresses: Sendable {
       if let own = known[host.name] {
         found[host.name] = own
       } else if let renamed = known.values.first(where: { $0.source == source }) {
-        // The planner recognizes a renamed host by its address. It may also be a new machine.
+        // Same SSH settings under a new name: carry the address over, because the planner
+        // recognizes a renamed host by it. Clear the source to ask the host again, since it may be
+        // a new machine.
         found[host.name] = ChosenAddress(renamed.nodeIP, from: nil)
       }
     }
     return found
   }
 
-  /// A host that is down keeps its recorded address.
+  /// Returns the error to report for a failed lookup; nil for a down host with a recorded address.
   private static func fault(_ failure: Failure?, isRecorded: Bool, isOptional: Bool) -> Failure? {
     guard var silence = failure, silence.isSilence else { return failure }
     if isRecorded { return nil }

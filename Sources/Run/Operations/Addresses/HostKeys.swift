@@ -5,7 +5,7 @@ import Spec
 import Transport
 import Values
 
-/// Gives the hosts with `ssh.hostKey: accept-new` their keys.
+/// Pins the SSH host keys of the hosts with `ssh.hostKey: accept-new`.
 ///
 /// It writes nothing: a run records the keys with its hosts, after the user has agreed to the plan.
 struct HostKeys: Sendable {
@@ -34,7 +34,9 @@ struct HostKeys: Sendable {
     spec.hosts.filter { $0.ssh?.trustsFirstKey == true }.map(\.name)
   }
 
-  /// Asks the other hosts; a host that does not answer fails again at its first use.
+  /// Fetches the host keys that are not recorded yet.
+  ///
+  /// An unreachable host is ignored here; the error is reported when the run first uses that host.
   mutating func askNewHosts(in fleet: Fleet) async throws {
     let answers: Fleet.Outcomes<String?> = try await fleet.each(of: newHosts + unrecorded) {
       member in

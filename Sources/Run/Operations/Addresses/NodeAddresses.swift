@@ -40,7 +40,8 @@ enum NodeAddresses {
       let named = zip(hosts, lists).map { host, list in
         list.filter { $0.address == host.named }
       }
-      // A loopback address does not depend on one link. Other hosts keep the named address.
+      // Prefer a switch's loopback address, which survives the failure of a link. Other hosts keep
+      // their SSH address.
       let loopbacks = zip(hosts, lists).map { host, list in
         list.filter { host.isSwitch ? isLoopback($0) : $0.address == host.named }
       }
@@ -71,8 +72,9 @@ enum NodeAddresses {
 
   /// Returns an address of `family` for each host, by name, in a cluster that has `peers` already.
   ///
-  /// A host keeps its previous address while it has it. Otherwise one in a subnet of a peer wins,
-  /// then the first of its interface, and then the choice for a new cluster.
+  /// In order of preference: the host's previous address if it still has it, an address in a peer's
+  /// subnet, an address of its `nodeInterface` (the SSH address, or else the first), and the result
+  /// of `choose(for:)`.
   /// - Throws: `Failure` or `Failures` (`preflight`) if hosts have no such address.
   static func choose(_ family: IPAddress.Family, for hosts: [Host], beside peers: Set<IPAddress>)
     throws -> [String: IPAddress]

@@ -67,7 +67,7 @@ package struct AdoptOperation: Sendable {
       encryptionKeys: cluster.encryption.keys
     )
     let directories: [String: String]? = AdoptedHosts(cluster: cluster).etcdData(spec)
-    // No later run may start an empty etcd instead.
+    // Record that etcd already has data, so that no later run bootstraps an empty one.
     try state.record(etcd: EtcdRecord().after(.adopt(directories: directories)))
     try state.record(podSubnets: ExistingNetwork(cluster: cluster).podSubnets(spec))
     try state.update { $0.adopt(kubeletsOf: spec.hosts(with: .worker)) }
@@ -90,7 +90,7 @@ package struct AdoptOperation: Sendable {
     return (spec, settings)
   }
 
-  /// The output has keys, so no error may quote it.
+  /// Runs a script that reads cluster files; errors must not quote its output, which contains keys.
   private static func read(_ script: String, on member: Fleet.Member) async throws -> ClusterFiles {
     let result = try await member.transport.run(
       script: script,

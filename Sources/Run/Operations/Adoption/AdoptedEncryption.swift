@@ -41,7 +41,10 @@ struct AdoptedEncryption: Sendable {
     }
   }
 
-  /// All ciphers of Kubewright's configuration share the keys, so a name can only refer to one key.
+  /// Adds an encryption key, or records why it cannot be adopted.
+  ///
+  /// In Kubewright's configuration, all providers share one list of keys, so key names must be
+  /// unique.
   private mutating func add(_ key: JSONValue, of provider: EncryptionProvider) {
     let name = key["name"]?.string ?? ""
     let secret = key["secret"]?.string ?? ""

@@ -78,8 +78,9 @@ struct AdoptedHosts {
     return spec
   }
 
-  /// Returns a control plane without a kubelet, which is not a node; nil if the host has no API
-  /// server that others know.
+  /// Returns the spec of a control plane host that has no kubelet, and so no Node.
+  ///
+  /// Returns nil unless the cluster lists the host's API server among its endpoints.
   private func controlPlane(on host: ExistingHost, _ network: NetworkSpec) -> HostSpec? {
     let announced = (cluster.answer("api-servers")?["items"]?[0]?["subsets"]?.array ?? [])
       .flatMap { $0["addresses"]?.array ?? [] }

@@ -117,7 +117,8 @@ struct AdoptionLosses {
     return (pod?["spec"]?["volumes"]?.array ?? []).compactMap { $0["hostPath"]?["path"]?.string }
   }
 
-  /// Whether a path has certificates that `up` replaces elsewhere, or never.
+  /// Whether a path has kubeadm certificates that will expire, because `up` does not renew them
+  /// there.
   private static func expires(_ path: String) -> Bool {
     let parts = path.split(separator: "/")
     guard parts.starts(with: ["etc", "kubernetes"]) else { return false }

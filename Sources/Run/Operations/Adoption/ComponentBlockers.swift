@@ -15,7 +15,7 @@ struct ComponentBlockers {
 
   private func podFaults(_ host: ExistingHost) -> [Failure] {
     var faults: [Failure] = []
-    // kubelets run every file there, whatever its name.
+    // Backup copies count too: the kubelet runs a manifest whatever its file extension.
     let copies = host.files.pods.filter { name in
       ExistingCluster.components.contains { name != $0 && name.hasPrefix("\($0).") }
     }
@@ -82,7 +82,7 @@ struct ComponentBlockers {
         )
       )
     }
-    // Its lines may have a token among the flags.
+    // Do not quote rc.eos in the error, because its command lines may contain a token.
     if host.files["boot"] != nil {
       faults.append(
         Failure.blocker(
@@ -102,7 +102,7 @@ struct ComponentBlockers {
         )
       )
     }
-    // Kubewright's etcd.service is not root, and does not see all directories.
+    // Kubewright's etcd.service runs unprivileged and sandboxed, and cannot use these directories.
     let directory = "\(host.facts.etcdData ?? "")/"
     let hidden = ["/home/", "/root/", "/run/", "/tmp/", "/var/tmp/", "/etc/", "/usr/", "/boot/"]
       .first { directory.hasPrefix($0) }

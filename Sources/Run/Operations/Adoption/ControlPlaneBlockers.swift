@@ -43,7 +43,7 @@ struct ControlPlaneBlockers {
     return faults
   }
 
-  /// Members know each other by these URLs.
+  /// Returns an error if the peer URL, by which etcd members know each other, would change.
   private func peerFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
     let url = Etcd.peerURL(of: spec)
     let present = host.flags(of: "etcd")?["initial-advertise-peer-urls"] ?? "http://localhost:2380"
@@ -55,7 +55,9 @@ struct ControlPlaneBlockers {
     )
   }
 
-  /// The previous API server has to reach etcd until its own turn comes.
+  /// Returns an error if an existing API server could not connect to Kubewright's etcd.
+  ///
+  /// `up` replaces etcd first, and the old API server must keep working until it is replaced too.
   private func storeFaults(_ host: ExistingHost, _ spec: ClusterSpec) -> [Failure] {
     let flags = host.flags(of: "kube-apiserver")
     let names = PKIProfile.leaves(for: spec).filter { request in
@@ -78,10 +80,11 @@ struct ControlPlaneBlockers {
     ]
   }
 
-  /// The spec has one value for all control planes.
+  /// Returns an error if a control plane's flags or keys differ from those of the first one.
   ///
-  /// Root on any node can claim to be a control plane. Only a real control plane has the service
-  /// account key, which `up` would give to the node.
+  /// The spec has one value for all control planes. The check also catches impostors: root on any
+  /// node can claim to be a control plane, and `up` would then give it the service account key.
+  /// Only a real control plane has that key already.
   private func differences(_ host: ExistingHost) -> [Failure] {
     guard host.flags(of: "kube-apiserver") != nil else { return [] }
     var others: [String] = []
@@ -146,7 +149,7 @@ struct ControlPlaneBlockers {
     ), ("kube-controller-manager", ["cluster-cidr"]),
   ]
 
-  /// Kubewright's own load balancer on nodes without an API server needs its port.
+  /// Returns an error if another process uses the port of the haproxy that workers will get.
   private func balancerFault(_ host: ExistingHost, _ node: HostSpec, _ spec: ClusterSpec)
     -> Failure?
   {

@@ -27,7 +27,7 @@ package struct ExistingHost: Sendable {
 
   func isService(_ component: String) -> Bool { files["service:\(component)"] != nil }
 
-  /// An error for each service whose settings, or whose role, the spec would lack.
+  /// An error for each stopped service, whose settings or role would be missing from the spec.
   var stoppedServices: [Failure] {
     (Self.all + ["containerd"]).filter { files["stopped:\($0)"] != nil }.map {
       Failure(
@@ -48,7 +48,10 @@ package struct ExistingHost: Sendable {
     }
   }
 
-  /// A static pod that is between two starts has only its manifest.
+  /// Reads a component's settings from its service, its process or its static pod manifest.
+  ///
+  /// The manifest is the fallback for a static pod that is restarting, and has no process at the
+  /// moment.
   private func read(_ name: String) -> RunningComponent? {
     func parts(_ file: String) -> [String]? {
       files["\(file):\(name)"].map { $0.revealText().split(separator: "\0").map(String.init) }
@@ -104,7 +107,7 @@ package struct ExistingHost: Sendable {
     components["kube-proxy"].flatMap { $0["config"] == nil ? $0[flag] : $0.config?[field]?.words }
   }
 
-  /// The static pods that stay, or that a worker would lose.
+  /// The user's static pods, which a control plane keeps and a worker would lose.
   var otherPods: [String] {
     let isServer: Bool = components["kube-apiserver"] != nil
     return files.pods.filter { name in
@@ -120,7 +123,7 @@ package struct ExistingHost: Sendable {
 }
 
 extension JSONValue {
-  /// A text or a list of them, as a flag has it; nil if it is empty.
+  /// A string or a list of strings as a comma-separated flag value; nil if it is empty.
   fileprivate var words: String? {
     let text: String = string ?? array.compactMap(\.string).joined(separator: ",")
     return text.isEmpty ? nil : text

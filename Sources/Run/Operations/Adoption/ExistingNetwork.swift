@@ -34,9 +34,10 @@ struct ExistingNetwork {
     return families.compactMap { family in all.first { $0.family == family } }
   }
 
-  /// Returns the start of a pool that has neither services nor hosts in it.
+  /// Returns the largest leading part of `pool` that contains no Service or node address.
   ///
-  /// Cilium's default is 10.0.0.0/8, and it gives the nodes their subnets from the start.
+  /// Cilium's default pool is all of 10.0.0.0/8, and it allocates node subnets from the beginning
+  /// of it.
   private func usedPart(of pool: CIDR) -> CIDR {
     let others: [IPAddress] =
       (PerFamily<CIDR>(text: serviceNetworks)?.all.map(\.base) ?? [])
@@ -77,7 +78,7 @@ struct ExistingNetwork {
       cluster.configMap("kube-proxy", "config.conf")?["mode"]?.string
       ?? cluster.hosts.lazy.compactMap { $0.proxy("proxy-mode", or: "mode") }.first
     if let mode = mode.flatMap(ProxyMode.init) { network.proxyMode = mode }
-    // The hosts count too: the API may have failed to answer.
+    // Also look for kube-proxy on the hosts, because the request for its ConfigMap may have failed.
     let hasProxy = cluster.hosts.contains { host in
       host.flags(of: "kube-proxy") != nil
         || host.facts.listening.contains { $0.binary == "kube-proxy" }
@@ -97,10 +98,9 @@ struct ExistingNetwork {
     return subnets.first?.prefix ?? usual.nodePrefix
   }
 
-  /// The subnets of the nodes' pods, by the names of `spec`, as far as the network plugins have
-  /// them.
+  /// Returns the pod subnets found in the hosts' CNI settings, by host name in `spec`.
   ///
-  /// The API does not know those of a cluster whose control plane assigned none.
+  /// Node objects lack these subnets if the controller manager did not allocate them.
   func podSubnets(_ spec: ClusterSpec) -> [String: PerFamily<CIDR>] {
     Dictionary(
       zip(cluster.hosts, spec.hosts).compactMap { host, node in

@@ -52,7 +52,7 @@ struct NetworkBlockers {
     return faults.isEmpty ? familyFaults(spec) : faults
   }
 
-  /// A spec has one order of IP families for nodes, pods and services.
+  /// Returns errors unless nodes, pods and Services have the same IP families in the same order.
   private func familyFaults(_ spec: ClusterSpec) -> [Failure] {
     let pods = spec.network.podCIDRs.all.map(\.family)
     let services = spec.network.serviceCIDRs.all.map(\.family)
@@ -85,8 +85,10 @@ struct NetworkBlockers {
     families.map { $0 == .ipv4 ? "IPv4" : "IPv6" }.joined(separator: " and ")
   }
 
-  /// With one control plane, nothing takes the place of the workers' proxy, which kubespray's Calico
-  /// and Cilium use.
+  /// Returns an error if pods reach the API through a localhost proxy that `up` will remove.
+  ///
+  /// kubespray configures Calico and Cilium that way. With one control plane, Kubewright installs
+  /// no replacement for that proxy.
   private func localProxyFaults(_ spec: ClusterSpec) -> [Failure] {
     let key: String = "KUBERNETES_SERVICE_HOST"
     var users: [(String, JSONValue?)] = [

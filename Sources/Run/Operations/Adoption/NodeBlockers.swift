@@ -24,6 +24,8 @@ struct NodeBlockers {
       + hosts.compactMap { policyFault($0, at: spec.kubernetes.version.minor) }
   }
 
+  /// Returns an error if the adoption would disable CRI-O's image signature policy.
+  ///
   /// `up` gives CRI-O a policy that accepts all images, unless a later drop-in names another one.
   private func policyFault(_ host: ExistingHost, at minor: Minor) -> Failure? {
     let hasDropIns: Bool = Catalog.standard.has(.crioDropIns, at: minor)
@@ -40,7 +42,9 @@ struct NodeBlockers {
     )
   }
 
-  /// CRI-O uses the first file in the directory, and `up` deletes the examples of its packages.
+  /// Returns an error if the active CNI configuration is an example from CRI-O's packages.
+  ///
+  /// CRI-O uses the first file in /etc/cni/net.d, and `up` deletes those examples.
   private func exampleFault(_ host: ExistingHost) -> Failure? {
     guard let name = host.facts.setup?.cniFiles.min(), CRIOFiles.packagedNetworks.contains(name)
     else { return nil }
@@ -51,9 +55,11 @@ struct NodeBlockers {
     )
   }
 
-  /// `up` takes the cgroup driver from the kubelet's file, over which a flag or the runtime may win.
+  /// Returns an error if `up` would change the cgroup driver of running pods.
   ///
-  /// Source: getCgroupDriverFromCRI in cmd/kubelet/app/server.go of Kubernetes.
+  /// `up` takes the driver from the kubelet's configuration file, but a flag or the runtime may be
+  /// overriding that file now. Source: getCgroupDriverFromCRI in cmd/kubelet/app/server.go of
+  /// Kubernetes.
   private func driverFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
     let used: [String] = host.files.names(after: "cgroup-driver:")
     let next: String = CgroupDriver.name(on: spec, facts: host.facts)
@@ -68,7 +74,9 @@ struct NodeBlockers {
     )
   }
 
-  /// `up` sets the usual directories, in which the runtime would not find another pod network.
+  /// Returns an error if the runtime has non-default CNI settings.
+  ///
+  /// `up` configures the default CNI directories, where the runtime would not find the pod network.
   private func pluginFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
     let (component, settings): (String, [String]) =
       switch spec.runtime.engine {
@@ -105,7 +113,7 @@ struct NodeBlockers {
     ]
     var isOfCNI: Bool = false
     return (file?.revealText() ?? "").split(separator: "\n").compactMap { line in
-      // The verifier of images has a bin_dir too.
+      // Read only the CNI section, because containerd's image verifier has a `bin_dir` too.
       if line.drop(while: \.isWhitespace).hasPrefix("[") { isOfCNI = line.contains("cni]") }
       guard isOfCNI else { return nil }
       let parts = line.prefix { $0 != "#" }.split(separator: "=", maxSplits: 1)
@@ -118,7 +126,7 @@ struct NodeBlockers {
     }
   }
 
-  /// `up` restarts Docker once.
+  /// Returns an error unless Docker has `live-restore` on, because `up` restarts Docker once.
   private func dockerFault(_ host: ExistingHost, _ spec: HostSpec) -> Failure? {
     guard spec.runtime.engine == .docker else { return nil }
     switch host.files["live-restore"]?.revealText().filter({ !$0.isWhitespace }) {
@@ -130,7 +138,8 @@ struct NodeBlockers {
         "set \"live-restore\": true in /etc/docker/daemon.json, and run `systemctl reload docker`"
       )
     default:
-      // The kubelet then listens there itself, in the place of Docker.
+      // If this flag names docker.sock, the kubelet itself listens on that socket instead of
+      // Docker.
       let flag = host.flags(of: "kubelet")?["container-runtime-endpoint"]
       let isTaken = flag?.hasSuffix("docker.sock") == true
       return Failure.blocker(

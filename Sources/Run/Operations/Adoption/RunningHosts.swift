@@ -18,7 +18,8 @@ struct RunningHosts {
     let shared: JSONValue? = cluster.configMap("kube-proxy", "config.conf")
     return zip(cluster.hosts, spec.hosts).map { host, own in
       var running: RunningHost = RunningHost()
-      // Root on any host can claim to run a server.
+      // Trust only components that match the host's roles: root on any host can claim to run a
+      // server.
       running.components = ExistingCluster.components.compactMap(host.flags).filter {
         own.roles.contains($0.name == "etcd" ? .etcd : .controlPlane)
       }
@@ -28,7 +29,7 @@ struct RunningHosts {
       running.components.append(kubelet)
       if spec.network.proxyMode != .none {
         var proxy: RunningComponent = host.flags(of: "kube-proxy") ?? RunningComponent("kube-proxy")
-        // The pods of kubeadm's DaemonSet get its ConfigMap when they restart.
+        // Prefer the ConfigMap, which the pods of kubeadm's DaemonSet load at their next restart.
         if !host.isService("kube-proxy") { proxy.config = shared ?? proxy.config }
         running.components.append(proxy)
       }
@@ -39,7 +40,8 @@ struct RunningHosts {
       if host.facts.paths.contains(resolved) { running.resolvers = resolved }
       running.labels = Self.labels(of: node)
       running.taints = Self.taints(of: node)
-      // `up` sets these in any case, so the spec needs their values, whoever has set them.
+      // `up` always writes these labels, so copy their current values even if a controller set
+      // them.
       for key in ClusterObjects.labels(of: own, in: spec).keys {
         running.labels[key] = node["metadata"]?["labels"]?[key]?.string
       }

@@ -21,7 +21,8 @@ struct SpecOutline {
       name: cluster.name,
       kubernetes: KubernetesSpec(version: version),
       controlPlane: ControlPlaneSpec(),
-      // Enabling encryption would need new keys on all API servers first.
+      // Keep the current provider: enabling encryption would need new keys on all API servers
+      // first.
       secretsEncryption: SecretsEncryptionSpec(provider: cluster.encryption.provider),
       hosts: []
     )
@@ -46,7 +47,8 @@ struct SpecOutline {
     spec.controlPlane.admissionPlugins = enabled.filter {
       !ours.contains($0) && !usual.contains($0)
     }
-    // Pods that ran until now must not be rejected when they start again.
+    // Disable Kubewright's admission plugins that the cluster does not use. They could reject
+    // existing pods when these are recreated.
     spec.controlPlane.disabledAdmissionPlugins =
       (ours.filter { !enabled.contains($0) } + cluster.apiServer.list("disable-admission-plugins"))
       .distinct
@@ -56,9 +58,10 @@ struct SpecOutline {
     return spec
   }
 
-  /// The release of etcd that stays; nil if `up` may replace it by the usual one.
+  /// Returns the etcd release to pin in the spec; nil if `up` may install the default release.
   ///
-  /// An older minor would not start with the data, and a newer one can wait for the next upgrade.
+  /// Pinning keeps the running minor: an older minor would not start with the data, and a newer one
+  /// can wait for the next upgrade.
   private func etcdVersion(_ minor: Minor) -> KubernetesVersion? {
     let versions = cluster.hosts.compactMap { $0.files["etcd-version"]?.revealText() }
       .compactMap { KubernetesVersion.reported($0.filter { !$0.isWhitespace }) }
@@ -75,7 +78,7 @@ struct SpecOutline {
   /// The load balancer in front of the API servers; nil if clients use the servers directly.
   private func endpoint(_ configuration: JSONValue?, _ spec: ClusterSpec) -> Endpoint? {
     let own = spec.hosts(with: .controlPlane).map(\.nodeIP.description)
-    // Nodes that cannot have a load balancer of their own stay with the server that they use.
+    // If a node cannot run the local haproxy, keep the server in use as the endpoint.
     let cannotBalance = zip(cluster.hosts, spec.hosts).contains { host, node in
       LocalLoadBalancer.fault(of: node, in: spec, facts: host.facts) != nil
     }
@@ -97,7 +100,8 @@ struct SpecOutline {
       guard let server, let name = HostAndPort(server),
         !["127.0.0.1", "::1", "localhost"].contains(name.host)
       else { return nil }
-      // A name of a single server is not a load balancer.
+      // Replace a name that has a single address by that address, so that the name of one API
+      // server is not mistaken for a load balancer.
       let addresses = (host.files["server-addresses"]?.revealText() ?? "").split(separator: " ")
         .compactMap { IPAddress(String($0)) }
       guard addresses.count == 1 else { return server }
@@ -118,7 +122,7 @@ struct SpecOutline {
     return names
   }
 
-  /// Whether pods ask a DNS of the cluster's own at another address than Kubewright's would have.
+  /// Whether the cluster's DNS has another address than the one Kubewright's DNS would get.
   private func hasOtherDNS(than network: NetworkSpec) -> Bool {
     let address: String = network.dnsServiceAddress.description
     let servers: [JSONValue] = (cluster.answer("services")?["items"]?.array ?? []).filter {

@@ -27,7 +27,7 @@ package struct BackupOperation: Sendable {
     guard session.cluster.manages(.servers) else {
       throw Failure(.invalidInput, "Amazon EKS stores and backs up the data of this cluster")
     }
-    // Old keys cannot read the secrets in the new data.
+    // Require the newest state: with outdated keys, the backup could not decrypt its own Secrets.
     try await SharedState(session).requireNewest()
     let servers = try await session.stateReader.probe.each(
       session.cluster.hosts(with: .controlPlane).map(\.name)

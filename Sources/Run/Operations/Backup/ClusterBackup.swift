@@ -44,8 +44,10 @@ package struct ClusterBackup: Sendable {
     }
   }
 
-  /// Packs a copy of `state`, the file `name` of `directory`, and the spec and its files if they
-  /// are there; returns the archive, which is there too.
+  /// Creates an archive in `directory`, and returns its path.
+  ///
+  /// It contains a copy of `state`, the file `name`, and the spec and its files if `directory` has
+  /// them.
   static func pack(_ state: StateDirectory, and name: String, in directory: String) async throws
     -> String
   {

@@ -17,12 +17,12 @@ import Foundation
 package struct RestoreFiles: Sendable {
   package enum Kind: Sendable {
     case backup
-    /// Only their names say that the two files belong together.
+    /// A `.db` snapshot and a `.state` file, which are matched only by their names.
     case pair
   }
 
   private let encrypted: String
-  /// Counts only if `encrypted` has no data.
+  /// The path of the etcd snapshot, used only if the `encrypted` archive contains none.
   private let snapshot: String
 
   /// Checks for commonly mistaken paths before the user is asked for a passphrase.

@@ -84,10 +84,11 @@ package struct SavedFiles {
 }
 
 extension SavedFiles {
-  /// Puts the spec that was applied last and its files into `directory`, if hosts send the shared
-  /// state elsewhere or a service needs them; returns the warnings of `save`.
+  /// Copies the last applied spec and its files into `directory`; returns the warnings of `save`.
   ///
-  /// The record has that spec and a seal of the files, so each applied change makes a new version.
+  /// It does so only if hosts copy the shared state off site, or the maintenance service needs the
+  /// files. The record contains that spec and a digest of the files, so each applied change creates
+  /// a new version of the shared state.
   static func saveAgreed(of state: StateDirectory, in directory: String) throws -> [String] {
     guard let text = try state.read().agreedSpec,
       let cluster = SpecReader.read(text: text, file: "").unchecked,
@@ -105,8 +106,10 @@ extension SavedFiles {
     return warnings
   }
 
-  /// Keeps an archive's files for later versions, because a timer's checkout may lack them and an
-  /// operator's checkout may have unapplied edits.
+  /// Keeps an archive's files in the state directory, for later versions of the shared state.
+  ///
+  /// The checkout is not a reliable source. A scheduled job's may lack the files, and an operator's
+  /// may have unapplied edits.
   static func keep(from directory: String, in state: StateDirectory) throws {
     forget(in: state)
     guard access("\(directory)/\(name)", F_OK) == 0 else { return }
@@ -123,7 +126,7 @@ extension SavedFiles {
     return access(copy, F_OK) == 0 ? URL(filePath: copy).path : nil
   }
 
-  /// Makes the next version read the files beside the spec again.
+  /// Deletes the kept files, so that the next shared state takes the files beside the spec.
   static func forget(in state: StateDirectory) {
     try? FileManager.default.removeItem(atPath: "\(state.path)/\(name)")
   }

@@ -34,11 +34,14 @@ struct SnapshotCopyProbe: Sendable {
     return checks
   }
 
-  /// Stores this run's record, also unchanged if a member has missed the last version.
+  /// Uploads the shared state, so that hosts can copy it with their snapshots.
+  ///
+  /// The upload is forced even without changes if an etcd host has missed the last version.
   private func shareState(with hosts: [String], _ observedState: ObservedState) async throws {
     guard session.cluster.etcd.snapshots.copiesState else { return }
     guard var record = try session.state.shared() else {
-      // These hosts were down when a recovery ended the sharing, and would keep sending that state.
+      // Discard the shared state on hosts that were down when `state recover` ended the sharing.
+      // They would keep copying that obsolete state.
       let late: [String] = hosts.filter {
         observedState.facts[$0]?.sharedState ?? .max < observedState.sharedVersion
       }
@@ -76,7 +79,7 @@ struct SnapshotCopyProbe: Sendable {
   private func attempt(on member: Fleet.Member) async throws -> String {
     let result: ScriptResult = try await member.transport.run(
       script: SnapshotCopy.probe(seconds: max(1, timeout.components.seconds)),
-      // The snapshot comes first, and has a limit of its own.
+      // Allow extra time for taking the snapshot, which precedes the copy and has its own limit.
       deadline: timeout + .seconds(1260),
       onLine: { _ in }
     )

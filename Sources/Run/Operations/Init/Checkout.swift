@@ -11,9 +11,9 @@ import Foundation
 
 /// The directory of a new spec, which people commit and colleagues clone.
 package struct Checkout: Sendable {
-  /// The names that commands and the manual give to secrets.
+  /// The `.gitignore` patterns for the secret files that commands and the manual create.
   ///
-  /// `*.conf` would also match the files that a spec copies to hosts.
+  /// `*.conf` is not used, because it would also match the files that a spec copies to hosts.
   static let secrets: [String] = [
     ".kubewright/", "*.backup", "etcd*.db", "etcd-*.state", "before-*.db", "/passphrase",
     "/kubeconfig", "*.kubeconfig", "admin.conf", "kube-vip.conf", "rclone.conf", "*.password",
@@ -32,7 +32,7 @@ package struct Checkout: Sendable {
     return path.hasSuffix("/") ? path : path + "/"
   }
 
-  /// Returns a path as the spec should have it: from its directory, or else from `~/`.
+  /// Returns a path relative to the spec's directory, or else to `~/`, if it is inside one of them.
   func portable(
     _ path: String,
     home: String = ProcessInfo.processInfo.environment["HOME"] ?? "/root"
@@ -55,7 +55,7 @@ package struct Checkout: Sendable {
       decoding: FileManager.default.contents(atPath: path) ?? Data(),
       as: UTF8.self
     )
-    // A later line would overrule the user's exception.
+    // Treat `!pattern` as present: appending the pattern would override the user's exception.
     let known: [String] = present.split(whereSeparator: \.isNewline).map {
       String($0.trimmingPrefix("!"))
     }

@@ -95,10 +95,11 @@ package struct ConvertOperation: Sendable {
     return (conversion, found.filter { $0.severity == .error })
   }
 
-  /// Returns the directory of `source` as the spec names it, with a final slash; empty for its own.
+  /// Returns the path from the spec's directory to that of `source`, with a trailing slash.
   ///
-  /// Only a relative path works in another checkout, which is likely to hold both files if the
-  /// source is below the spec, or if the user named both by relative paths.
+  /// It is empty if both are the same. Only a relative path works in another checkout, so the path
+  /// is relative if one repository probably holds both files. That is assumed if the source is
+  /// below the spec, or if the user named both by relative paths.
   private func way(to source: String) -> String {
     func parts(_ path: String) -> [Substring] {
       URL(filePath: path).absoluteURL.deletingLastPathComponent().resolvingSymlinksInPath().path
@@ -125,7 +126,7 @@ package struct ConvertOperation: Sendable {
     }
   }
 
-  /// Opening a pipe in a directory would wait for ever.
+  /// Whether a path is a regular file; opening a named pipe instead would block forever.
   private static func isRegular(_ path: String) -> Bool {
     let target = URL(filePath: path).resolvingSymlinksInPath().path
     let found = try? FileManager.default.attributesOfItem(atPath: target)
@@ -136,7 +137,7 @@ package struct ConvertOperation: Sendable {
   /// a directory.
   private static func names(in directory: String) throws -> [String]? {
     func entries(_ path: String) -> [String]? {
-      // The final dot fails for everything but a directory, or a link to one.
+      // `PATH/.` exists only for a directory, or a link to one.
       guard FileManager.default.fileExists(atPath: path + "/.") else { return nil }
       return (try? FileManager.default.contentsOfDirectory(atPath: path + "/."))?.filter {
         !$0.hasPrefix(".")

@@ -62,14 +62,14 @@ package struct InitOperation: Sendable {
         remedy: "change the arguments, or start from `kubewright init > cluster.yaml`"
       )
     }
-    // The logins may have taken minutes.
+    // Check again, because the SSH logins may have taken minutes.
     try Self.requireFree(file)
     try checkout.ignoreSecrets(and: hosts.compactMap(\.ssh.identityFile))
     try AtomicFile.write(Array(cluster.text.utf8), to: file, mode: 0o644)
     return cluster
   }
 
-  /// Allows an empty file, because the shell makes one for `kubewright init HOST > cluster.yaml`.
+  /// Fails if `file` exists, unless it is empty, as with `kubewright init HOST > cluster.yaml`.
   static func requireFree(_ file: String, remedy: String = "name another file with --file") throws {
     guard let found = try? FileManager.default.attributesOfItem(atPath: file) else { return }
     let isEmpty = found[.type] as? FileAttributeType == .typeRegular && found[.size] as? UInt64 == 0
@@ -84,7 +84,8 @@ package struct InitOperation: Sendable {
       let found = try await fleet.all { try await Self.read($0) }
       return fleet.members.compactMap { found[$0.spec.name] }
     } catch let all as Failures where all.failures.contains(where: { $0.kind == .unreachable }) {
-      // The remedies of these failures name keys of a spec, which the user does not have yet.
+      // Add advice for `init`: the usual remedies refer to a spec, which the user does not have
+      // yet.
       let advice = Failure(
         .unreachable,
         "\(file) was not written",

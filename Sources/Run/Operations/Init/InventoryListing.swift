@@ -134,7 +134,7 @@ enum InventoryListing {
           remedy: "remove one entry of `children` to end the cycle"
         )
       }
-      // Ansible's message quotes the lines of the file, with their passwords.
+      // Do not show Ansible's message: it quotes lines of the file, which may contain passwords.
       let named = files.last { file in
         file.hasPlainVariables && outcome.error.contains("/copy/\(file.pathInDirectory ?? "")")
       }

@@ -7,7 +7,7 @@ import Planner
 package import Spec
 import Values
 
-/// The spec of a cluster on hosts that have none yet.
+/// The spec that `init` generates for hosts that are not in a cluster yet.
 ///
 /// It only evaluates what the hosts have reported.
 package struct NewCluster: Sendable {
@@ -42,7 +42,8 @@ package struct NewCluster: Sendable {
       )
     }
     let obvious: [IPAddress] = try NodeAddresses.choose(for: candidates)
-    // Pods with only IPv6 would reach no IPv4 site, so the family stays.
+    // Look for a private network only in the IP family already chosen. Switching to IPv6 would cut
+    // pods off from IPv4-only sites.
     let known: [Set<CIDR>] = hosts.map { host in
       host.networks.used.filter { $0.family == obvious.first?.family }
     }
@@ -144,7 +145,7 @@ package struct NewCluster: Sendable {
     }
     var notes: [String] = []
     let blocker = PodNetworkBlocker(cluster: spec, facts: facts)
-    // The loopback addresses of a fabric often look public.
+    // Skip this with switches, whose loopback addresses often only look public.
     if !facts.values.contains(where: \.isEOS),
       let exposed = spec.hosts.first(where: { PrivateNetwork.isPublic($0.nodeIP) })
     {

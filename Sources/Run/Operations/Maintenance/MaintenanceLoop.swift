@@ -61,11 +61,12 @@ package actor MaintenanceLoop {
         }
         await run(job, isDue: isDue, once: once, session, clients)
         try Task.checkCancellation()
-        // The run of an operator can also change the keys, the spec or the members.
+        // Start a new session if the state changed: an operator's run may have changed keys, spec
+        // or members.
         guard try session.state.digest() == keys else { return false }
       }
       if once { return true }
-      // An idle connection to the API closes after 3 seconds.
+      // Poll within 3 seconds, after which an idle API connection would close.
       try await Time.sleep(for: .seconds(2))
     }
   }
@@ -145,7 +146,7 @@ package actor MaintenanceLoop {
         retries: { await self.takeRetry(for: $0) },
         agrees: { _ in true }
       ).failed
-      // `status` shows such machines as advice, because the cluster still works.
+      // A failed join is not a job error: the cluster still works, and `status` shows it as advice.
       hasFailedMachines = hasFailedMachines || once && !failed.isEmpty
     case .certificates: try await renew(session)
     case .patches: try await PatchOperation(session, timeout: timeout).run(clients)
@@ -178,7 +179,9 @@ package actor MaintenanceLoop {
     }
   }
 
-  /// A host that stays broken must not make the service take the operators' lock all the time.
+  /// Returns whether to retry updating `hosts` now, with exponential backoff.
+  ///
+  /// A host that stays broken must not make the service take the operator lock constantly.
   private func takeRetry(for hosts: [String]) -> Bool {
     if retry?.hosts != hosts { retry = nil }
     guard retry.map({ Time.now >= $0.time }) ?? true else { return false }

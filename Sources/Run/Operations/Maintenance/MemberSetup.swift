@@ -31,10 +31,10 @@ struct MemberSetup: Sendable {
 
   /// Sets up the machines together, and adds their failures to `failed`, by name.
   ///
-  /// A slow machine continues after the other machines.
+  /// The setup of a slow machine is interrupted, and resumed after the others.
   func admit(_ machines: [HostSpec], failed: inout [String: Failure]) async throws {
     let previous: [String: PoolNode] = try await client.nodes()
-    // A recorded machine may have been slow in the previous run.
+    // Machines that are already recorded go last, because they may have been slow in the last run.
     let recorded: [String] = try cluster().members.map(\.name)
     var batches: [[HostSpec]] = [
       machines.filter { !recorded.contains($0.name) },
@@ -68,7 +68,8 @@ struct MemberSetup: Sendable {
           await session.events(.note("\(host.name) is slow, so other machines join first"))
         }
         batches.insert(open.filter { broken[$0.name] == nil && !late.contains($0) }, at: 0)
-        // Otherwise the next run finds the slow machines in the record, or announced again.
+        // Resume the slow machines only if no new ones are waiting. Otherwise the next run picks
+        // them up from the record or from a new announcement.
         if await !hasArrivals() { batches.append(late) }
       }
     }
@@ -142,7 +143,7 @@ struct MemberSetup: Sendable {
   private func cluster(with hosts: [HostSpec] = []) throws -> ClusterSpec {
     var cluster: ClusterSpec = try session.state.read().completing(session.cluster)
     let new: [HostSpec] = hosts.filter { new in !cluster.hosts.contains { $0.name == new.name } }
-    // Later runs get the order of the record, and the lists of nodes must stay the same.
+    // Sort the members as the record does, so that later runs render identical lists of nodes.
     cluster.hosts = cluster.listedHosts + (cluster.members + new).sorted { $0.name < $1.name }
     return cluster
   }
@@ -155,7 +156,7 @@ struct MemberSetup: Sendable {
       for host in run.cluster.hosts where host.isOnlyWorker && !names.contains(host.name) {
         observer.failed[host.name] = Failure(.step, host: host.name, "is not part of this run")
       }
-      // The pod network of a machine that returns may have the subnet of another node.
+      // Rebuild returning machines: their old pod subnet may belong to another node by now.
       observer.rebuilds = hosts.filter { $0.membership?.phase == .returning }.map(\.name)
       let found: ObservedCluster = try await observer.observe()
       let skipped: [Failure] = hosts.filter { !$0.hasJoined }.compactMap { host in
@@ -165,7 +166,7 @@ struct MemberSetup: Sendable {
       }
       guard skipped.isEmpty else { throw Failures(skipped) }
       var plan: ClusterPlan = try Planner.plan(found.observedState, for: .admit)
-      // A member pulls its images again.
+      // Losing the image store is acceptable, because the member can pull its images again.
       let imageStores: [String] = found.observedState.hosts.compactMap { host in
         host.rebuild?.sharedImageStore.map { "\(host.host):\($0)" }
       }

@@ -59,7 +59,7 @@ package struct PatchOperation: Sendable {
     switch record.phase {
     case .halted: return
     case .upgrading where record.spec == specDigest:
-      // An interrupted run ends outside the window too: half of an upgrade is worse.
+      // Resume even outside the maintenance window, because a half-upgraded cluster is worse.
       return try await guarded { try await upgrade(to: session.cluster.kubernetes.version) }
     case .rebooting where record.spec == specDigest: return try await guarded { try await reboot() }
     case .upgrading, .rebooting: return try await guarded { try set(.idle) }
@@ -84,7 +84,7 @@ package struct PatchOperation: Sendable {
 
   private var specDigest: Digest { Digest(of: session.specText ?? "") }
 
-  /// The service's own findings say nothing about the cluster's health.
+  /// Returns the first broken finding, ignoring those about the maintenance service itself.
   private static func fault(in findings: [Finding]) -> String? {
     findings.first { $0.severity == .broken && !$0.isAboutMaintenance }?.title
   }
@@ -124,7 +124,10 @@ package struct PatchOperation: Sendable {
     }
   }
 
-  /// An unfinished upgrade blocks joins and renewals, which a failed download must not do.
+  /// Removes the record of an upgrade that failed before it changed any server.
+  ///
+  /// An unfinished upgrade blocks joins and renewals, and a mere failed download must not have that
+  /// effect.
   private func withdrawUnstartedUpgrade() throws {
     let running: KubernetesVersion = session.cluster.kubernetes.version
     try session.state.update { record in
@@ -176,7 +179,7 @@ package struct PatchOperation: Sendable {
       try set(.rebooting)
       return true
     }
-    // Otherwise the same host would reboot every 15 minutes.
+    // Halt if a host still needs a reboot. Otherwise it would be rebooted every 15 minutes.
     let again: [String] = try await StatusOperation(session).run().hosts
       .filter { $0.rebootReasons != nil }.map { "\($0.name) still needs a reboot" }
     try await finish(session, left.leftovers.map(\.description) + again, "the reboots")

@@ -90,9 +90,9 @@ package struct PoolOperation: Sendable {
 
   /// Changes the members, and does not wait until new nodes are Ready.
   ///
-  /// The service skips machines that have just failed, and leaves slow work to its next run if
-  /// further machines announce themselves.
-  /// `retries` says whether to update the hosts now that have missed a change of the members.
+  /// With `asService`, it skips machines that have just failed, and leaves slow work to the next
+  /// run if more machines announce themselves. `retries` gets the hosts that have missed a
+  /// membership change, and returns whether to update them now.
   func run(
     _ clients: ClusterClients,
     asService: Bool,
@@ -116,7 +116,7 @@ package struct PoolOperation: Sendable {
       record.removedHosts?[$0]?.group != nil && !known.contains($0)
     }
     let wanted: [String] = observedState.plan.joining.map(\.title)
-    // Announcements that are answered must not fill the quota during a join.
+    // Delete the announcements that need no join now, so that they do not fill the ConfigMap quota.
     try await client.delete(observedState.postings.filter { !wanted.contains($0.title) })
     var hasWork: Bool = observedState.plan.changesMembers || !strays.isEmpty
     let outdated: [HostSpec] = session.cluster.hosts.filter {

@@ -31,7 +31,8 @@ struct PoolState: Sendable {
     let now: Timestamp = .now()
     let policy: PoolPolicy = PoolPolicy(cluster, nodes: nodes, at: now)
     let pauses: [PoolNote] = pausesFailed ? notes : []
-    // A stolen machine could otherwise join under another name, and get the new keys.
+    // Refuse joins during a revocation, or a stolen machine could rejoin under another name and get
+    // the new keys.
     let revoking: String? = try session.state.read().revocation.map {
       "`\($0.command)` is unfinished"
     }
@@ -61,7 +62,8 @@ struct PoolState: Sendable {
     let needsVolumes: Bool = !policy.suspects.isEmpty || !machines.isEmpty
     let withVolumes: Set<String> =
       needsVolumes ? try await client.nodesWithVolumes(among: policy.silentMembers) : []
-    // A member can be held for days, and each login would delay the joins by SSH's timeout.
+    // Do not probe members whose removal is on hold. That can last for days, and each failed login
+    // would delay joins by the SSH timeout.
     let removable: [HostSpec] = policy.suspects.filter { policy.hold(of: $0, withVolumes) == nil }
     plan = policy.plan(
       answers: Array(zip(machines, answers)),
@@ -84,7 +86,7 @@ struct PoolState: Sendable {
     pki: PKIBundle?,
     _ connect: PoolOperation.Connect
   ) async throws -> [PoolPolicy.Response] {
-    // Names can repeat, so each login gets its index.
+    // Several announcements can have the same name, so the connections are named by index.
     let logins: [HostSpec] = machines.enumerated().compactMap { index, machine in
       var host: HostSpec? = cluster.openGroup(machine.group).map {
         machine.host(in: $0, phase: .joining)
@@ -98,7 +100,8 @@ struct PoolState: Sendable {
     return machines.enumerated().map { index, machine in
       switch outputs["\(index)"] {
       case .success(let output) where output.prefix { $0 != "\n" } == machine.confirmation:
-        // An announcement outlives its token, which `revoke` may have replaced.
+        // Check that the machine has the current join token. `revoke` may have replaced the token
+        // since the announcement was posted.
         let lines: [Substring] = Array(output.split(separator: "\n").dropFirst())
         guard let pki, let group = cluster.openGroup(machine.group),
           let access = JoinAccess(group, of: cluster, pki: pki),

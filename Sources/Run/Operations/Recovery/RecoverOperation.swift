@@ -32,7 +32,8 @@ package struct RecoverOperation: Sendable {
   package func run(agrees: (RecoveryPlan) async throws -> Bool) async throws -> (
     advice: String, leftOut: RunLeftovers
   )? {
-    // No plan has more than credentials and this command, so none needs another confirmation.
+    // The plans of a recovery only change credentials and run the `upgrade.between` command.
+    // Approve both in advance, so that no plan needs another confirmation.
     var agreement: ApprovedChanges = .procedure
     if let command = session.cluster.upgrade.between.command { agreement.add(command: command) }
     var steps = RotationSteps(session, timeout: timeout, agreement: agreement) { _ in false }
@@ -87,7 +88,7 @@ package struct RecoverOperation: Sendable {
   private func takeOver(_ surviving: RecoveredCluster, _ observedState: ObservedState) async throws
   {
     try session.createState()
-    // This comes first, because it keeps other commands from using incomplete keys.
+    // Record the recovery first, because that keeps other commands from using incomplete keys.
     try state.update(surviving.complete)
     try store.takeOver(surviving.keys)
     try store.save(try await store.draft(cluster: session.cluster))
@@ -120,9 +121,10 @@ package struct RecoverOperation: Sendable {
     try state.update { $0.recovery = .trusting }
   }
 
-  /// Switches keep no snapshots.
+  /// Takes a snapshot on the first host that can, skipping those without the script, such as
+  /// switches.
   private func saveEtcd(onAnyOf hosts: [String], _ observedState: ObservedState) async throws {
-    // The cluster may keep more snapshots than this spec says.
+    // Prune nothing: the cluster may be set to keep more snapshots than this spec says.
     let keep: Int = 1_000_000
     let script: String = Shell.command([EtcdSnapshots.script, "\(keep)", "", "recovery"]) + "\n"
     var failures: [Failure] = []
@@ -148,7 +150,7 @@ package struct RecoverOperation: Sendable {
   }
 
   private func rotate(_ steps: inout RotationSteps) async throws {
-    /// Only hosts that are really down may miss a phase.
+    /// Changes the CAs and rolls them out, after checking that all skipped hosts are really down.
     func rollOut(_ what: String, _ change: () throws -> Void) async throws {
       try await steps.requireOwnServers()
       if try state.read().recovery != .trusting { try await steps.requireOwnNodes() }
@@ -157,8 +159,8 @@ package struct RecoverOperation: Sendable {
     }
     if try state.read().recovery == .trusting {
       try await rollOut("give all hosts the new CAs") {}
-      // Only now are the controllers certain to be running, and they detect the nodes that are
-      // down.
+      // Check nodes only now: the controller manager must be running to mark down nodes as not
+      // Ready.
       try await steps.requireOwnNodes()
       let cluster: ClusterSpec = session.cluster
       let servers: [String] = cluster.hosts(with: .controlPlane).map(\.name)

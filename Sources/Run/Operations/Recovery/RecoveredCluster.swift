@@ -31,8 +31,8 @@ struct RecoveredCluster: Sendable {
     }
     var authorities: [AuthorityName: [String]] = [:]
     for name in AuthorityName.allCases {
-      // During a rotation, some servers trust one more CA than others. An interrupted recovery has
-      // taken expired CAs from only some servers.
+      // The sets of CAs need not be equal. During a rotation, some servers trust one more CA than
+      // others. An interrupted recovery may have removed expired CAs from only some servers.
       let all: [Set<String>] = try Self.agreed(
         on: RecoverableFiles.path(of: name),
         by: witnesses,
@@ -59,7 +59,7 @@ struct RecoveredCluster: Sendable {
     try requireQuorum()
   }
 
-  /// Returns what each of `witnesses` has in a file.
+  /// Returns each control plane's value of a file, and throws if one is missing or they disagree.
   private static func agreed<Value: Equatable>(
     on path: String,
     by witnesses: [RecoverableFiles],
@@ -98,7 +98,10 @@ struct RecoveredCluster: Sendable {
     }
   }
 
-  /// Servers keep their certificates for a while, and no lost CA can add a name to them.
+  /// Checks that the spec has no addresses or API names that the servers lack.
+  ///
+  /// Servers keep their old certificates during the first phases, and the lost CA cannot reissue
+  /// them with new names.
   private func requireSameAddresses() throws {
     for found in files {
       guard let address = found.address, address != found.host.nodeIP else { continue }
@@ -147,7 +150,8 @@ struct RecoveredCluster: Sendable {
     let members: [HostSpec] = observedState.cluster.hosts(with: .etcd)
     if !record.etcd.isFormed { record.etcd = record.etcd.after(.serve) }
     for host in members {
-      // Without its data, a member that could not be read must not bootstrap a cluster.
+      // Default to `existing`, so that an unreadable member that has lost its data cannot bootstrap
+      // a new etcd cluster.
       var joined: EtcdInitialCluster = .bootstrapping(members)
       joined.state = .existing
       record.etcd.initialClusters[host.name] =

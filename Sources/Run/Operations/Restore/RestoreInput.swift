@@ -57,7 +57,8 @@ package struct RestoreInput: Sendable {
   /// credentials in place.
   func stateReader(in session: ClusterSession) throws -> StateReader {
     guard let copy, !session.state.hasAuthorities else { return session.stateReader }
-    // Previous addresses show an endpoint that leads nowhere; other hosts may run the original.
+    // Keep the records of the spec's hosts, whose old addresses reveal an endpoint that no longer
+    // works. Drop the other hosts, which may still run the original cluster.
     let names = Set<String>(session.cluster.hosts.map(\.name))
     try copy.update {
       $0.hosts = $0.hosts.filter { names.contains($0.name) }

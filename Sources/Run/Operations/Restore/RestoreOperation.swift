@@ -96,7 +96,7 @@ package struct RestoreOperation: Sendable {
             + "finishes that restore; to replace the data once more, add --again"
         )
       )
-      // Somebody may have edited the spec since.
+      // Ask for approval again, because the spec may have changed since the interrupted run.
       return try await finish(record, Approval(agrees: agrees), verifies: verifies)
     }
     guard let proposal = try await propose(isDryRun: false, agrees) else { return .declined }
@@ -137,7 +137,7 @@ package struct RestoreOperation: Sendable {
       if case .snapshot = input.source { record.snapshotRevision = data.revision }
       let last: RestoreRecord? = mayContinue ? try session.state.read().lastRestore : nil
       let repeated: Failure? = last?.refusalToRepeat(from: input.source, with: data)
-      // A dry run tests the data, which is useful after its restore too.
+      // Allow a dry run, because validating the data is useful even after it has been restored.
       if let repeated, !isDryRun { throw repeated }
       let validation = RestoreValidation(
         of: input.source,
@@ -206,7 +206,8 @@ package struct RestoreOperation: Sendable {
     switch try await apply(.finishRestore, verifies: verifies) {
     case .declined: return .declined
     case .applied(let plan, let checks, let left), .unchanged(let plan, let checks, let left):
-      // Users repeat a failed command, and doing so must not discard any write.
+      // Mark the restore as ended only on full success. Repeating a failed command then resumes it,
+      // instead of restoring again and discarding newer writes.
       if left.reasons.isEmpty, checks.allSatisfy(\.passed) {
         try session.state.update { $0.restore?.phase = .ended }
         await session.events(

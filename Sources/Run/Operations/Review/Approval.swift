@@ -52,10 +52,11 @@ package actor Approval {
     }
   }
 
-  /// A saved plan has the digest of each binary, whichever source or cache it came from.
+  /// How plans identify binaries: by content for a saved plan, so that source and cache do not
+  /// matter.
   var naming: MemberNaming { if case .file = source { .content } else { .archive } }
 
-  /// Notes the files before the first plan reads them; an edit after that is new.
+  /// Remembers the files before the first plan reads them, so that a later edit needs approval.
   func begin(with present: ReferencedFiles?) { files = files ?? present }
 
   /// Returns whether `plan` may run after the plans `earlier`.

@@ -37,7 +37,7 @@ struct GitCheckout: Sendable {
       return commit.isModified && !head.isModified ? "the uncommitted changes to \(name)" : nil
     }
     guard await git("merge-base", "--is-ancestor", commit.id, "HEAD") == nil else { return nil }
-    // A shallow clone, as in CI, has no history to search.
+    // A shallow clone, as in CI, has no history to search, so compare the commit dates instead.
     let isShallow: Bool = await git("rev-parse", "--is-shallow-repository") == "true\n"
     return !isShallow || head.time < commit.time ? name : nil
   }

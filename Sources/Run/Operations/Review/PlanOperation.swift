@@ -35,7 +35,7 @@ package struct PlanOperation: Sendable {
 
   /// Returns the plan, and what `up --plan` needs of it.
   package func save() async throws -> (plan: ClusterPlan, saved: SavedPlan) {
-    // Before the plan, so that a file which changes meanwhile does not count as reviewed.
+    // Hash the files before planning, so that a file edited meanwhile does not count as reviewed.
     let files = try await ReferencedFiles(of: session.cluster).seal(key: session.sealKey)
     let first = try await makePlan(naming: .content)
     let plan = try await annotated(first)

@@ -15,7 +15,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The contents of the files that a spec names, wherever its directory is.
+/// The digests of the files that a spec references, independent of the checkout's location.
 ///
 /// SSH keys do not count, because each operator has their own. Binaries are in the plan with their
 /// digests.
@@ -44,7 +44,7 @@ struct ReferencedFiles: Sendable, Equatable {
     for (index, path) in paths.enumerated() {
       let remedy = "create it, or correct its path in the spec"
       var bytes = try UserFile.bytes(path, limit: .smallFile, what: "file", remedy: remedy)
-      // The same text is the same file, however often it is encrypted.
+      // Hash the decrypted content, so that encrypting a file again does not count as a change.
       if index >= named.count || named[index].use != .copiedAsItIs {
         bytes = try SpecFile(stored: bytes, path: path, what: "file").bytes
       }
@@ -63,7 +63,7 @@ struct ReferencedFiles: Sendable, Equatable {
     try seal(key: previous.method == .hmac ? key : nil, salt: previous.salt) == previous
   }
 
-  /// Returns nil if there are no files.
+  /// Returns a salted digest of all files (HMAC with `key`, or else scrypt); nil if there are none.
   func seal(key: Sensitive?, salt: String = UUID().uuidString) throws -> SavedPlan.KeyedDigest? {
     guard !isEmpty else { return nil }
     let secret = Sensitive(digests.map(\.hex).joined())
@@ -75,8 +75,9 @@ struct ReferencedFiles: Sendable, Equatable {
 }
 
 extension SavedPlan.KeyedDigest {
-  /// Returns the digest as a saved plan may show it: the first `up` records a seal before there is
-  /// a key.
+  /// Returns the digest in a form that is safe to put in a saved plan.
+  ///
+  /// The first `up` has no key yet and records an scrypt digest, which this wraps in an HMAC.
   func hidden(by key: Sensitive?) -> Self {
     guard method == .scrypt, let key else { return self }
     return Self(
@@ -88,7 +89,8 @@ extension SavedPlan.KeyedDigest {
 }
 
 extension ClusterSession {
-  /// The admin's key, which all operators have and which a renewal keeps.
+  /// The HMAC key for file digests: the admin's private key, which all operators have and renewals
+  /// keep.
   var sealKey: Sensitive? {
     FileManager.default.contents(atPath: "\(state.pki)/keys/admin.key").map { Sensitive(Array($0)) }
   }

@@ -45,7 +45,8 @@ package struct ReviewedPlan: Sendable {
         "a file that the spec names, or the admin's key, has changed since the plan was saved"
       )
     }
-    // A plan does not show which secret it replaces.
+    // A plan does not show the old value of a secret, so check separately that it would not
+    // overwrite files that another run has applied since.
     if let applied = record.agreedFiles,
       applied.hidden(by: key) != plan.formerFiles?.hidden(by: key),
       try !contents.matches(applied, key: key)

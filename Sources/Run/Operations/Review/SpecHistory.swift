@@ -5,7 +5,7 @@ import Planner
 import Spec
 import Values
 
-/// Records which specs were applied, to recognize one that comes back.
+/// Records which specs were applied, to warn when an older spec is applied again.
 struct SpecHistory {
   let session: ClusterSession
 
@@ -15,8 +15,8 @@ struct SpecHistory {
 
   /// Records that the user has agreed to the session's spec, with the addresses of its hosts.
   ///
-  /// A plan for the infrastructure has not applied the rest, so it counts only if the hosts have
-  /// changed.
+  /// An infrastructure-only plan skips manifests and charts, so its spec is recorded only if the
+  /// hosts have changed.
   func record(after scope: PlanScope = .everything) throws {
     guard let text = session.specText else { return }
     let known = try session.state.read()
@@ -50,8 +50,8 @@ struct SpecHistory {
 
   /// Returns `plan`, with a warning if the checkout lacks the commit that was applied last.
   ///
-  /// Unlike the text of the spec, a commit also covers manifests and charts, and an old checkout
-  /// with edits of its own.
+  /// Comparing the spec's text would miss outdated manifests and charts, and an old checkout with
+  /// local edits.
   func warningOfOldCheckout(in plan: ClusterPlan) async throws -> ClusterPlan {
     guard !plan.isEmpty, plan.rollback == nil, let commit = try session.state.read().appliedCommit,
       let missing = await checkout?.missingPart(of: commit)
@@ -74,7 +74,7 @@ struct SpecHistory {
     if let known = try session.state.read().agreedFiles, try files.matches(known, key: key) {
       return
     }
-    // With a fixed salt, operators of EKS who share no state have the same record.
+    // Use a fixed salt, so that EKS users, who share no state, compute the same digest.
     let seal = try files.seal(key: key, salt: session.cluster.name)
     SavedFiles.forget(in: session.state)
     try session.state.update { $0.agreedFiles = seal }

@@ -8,8 +8,7 @@ import Spec
 import Values
 
 extension ClusterSession {
-  /// Finds out which credentials the holders have, from the record; the hosts themselves are never
-  /// asked.
+  /// Plans a revocation from the recorded roles of the hosts, without contacting those hosts.
   /// - Throws: `Failure` for an unknown host, and if the keys cannot be replaced now.
   func revocation(of hosts: [String], includesOperator: Bool) async throws -> Revocation {
     let record: StateRecord = try state.read()

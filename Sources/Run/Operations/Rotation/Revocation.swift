@@ -6,10 +6,11 @@ import PKI
 import Spec
 import Values
 
-/// Orders the rotations that lock out a stolen host or state directory, so that they share restarts.
+/// Orders the rotations that lock out a stolen host or state directory, so that they share
+/// restarts.
 ///
-/// etcd gets its new CA first. That ends the API server of a revoked host, which would otherwise see
-/// new tokens, and write Secrets with the previous key.
+/// etcd gets its new CA first. That cuts a revoked host's API server off from etcd, where it could
+/// otherwise read new tokens and write Secrets with the old key.
 struct Revocation: Sendable {
   enum Key: Hashable, Sendable {
     case authority(AuthorityName)
@@ -17,7 +18,7 @@ struct Revocation: Sendable {
   }
 
   private(set) var record: RevocationRecord
-  /// Whether an interrupted run has begun to revoke the same holders.
+  /// Whether an interrupted run has begun to revoke the same hosts and operator.
   let continues: Bool
   private let cluster: ClusterSpec
   private let replacesSharedKey: Bool
@@ -25,7 +26,7 @@ struct Revocation: Sendable {
   /// The keys to replace, and how far their rotations have come.
   private let phases: [Key: RotationPhase]
 
-  /// `wanted` names the holders of this command, which join those of an `unfinished` one.
+  /// Merges the hosts and operator that are `wanted` with those of an `unfinished` revocation.
   init(
     _ wanted: RevocationRecord,
     unfinished: RevocationRecord?,
@@ -51,7 +52,10 @@ struct Revocation: Sendable {
     phases = found
   }
 
-  /// Before Kubernetes 1.21, a new key for tokens would cut all pods off from the API.
+  /// Returns the keys to replace.
+  ///
+  /// The token signing key is kept before Kubernetes 1.21, where a new one would cut all pods off
+  /// from the API.
   private static func keys(of cluster: ClusterSpec, all: Bool) -> [Key] {
     guard all else { return [.authority(.cluster)] }
     return AuthorityName.allCases.map(Key.authority)
@@ -59,7 +63,10 @@ struct Revocation: Sendable {
       + (Catalog.standard.has(.boundTokens, at: cluster.kubernetes.version.minor) ? [.tokens] : [])
   }
 
-  /// A stage is recorded before it changes a key, so the keys' phases show its remaining work.
+  /// The remaining steps of the revocation.
+  ///
+  /// A stage is recorded before it changes any key, so the rotation phases of the keys show how
+  /// much of that stage is left.
   var steps: [RotationStep] {
     let stages: [RevocationRecord.Stage] = RevocationRecord.Stage.allCases
     let hosts: [String] = record.hosts
@@ -121,7 +128,8 @@ struct Revocation: Sendable {
       steps =
         advance(.authority(.cluster), from: .signing, .distrust([.cluster]))
       steps.append(.rollOut(.usual))
-      // Until now, the holder could have read these tokens, which never expire.
+      // Renew the non-expiring tokens in Secrets last: until now, the revoked party could read
+      // them.
       if hasTokens { steps.append(.renewStoredTokens) }
     }
     return steps

@@ -77,7 +77,7 @@ package struct RotationOperation: Sendable {
         agrees: agreesToMore
       )
       if let revocation = plan.revocation {
-        // A worker that is down must not keep the holder in the cluster.
+        // Continue without workers that are down, so that they do not delay the lockout.
         steps.revoked = revocation.record.hosts
         steps.absent = Set(plan.pending?.skippedHosts ?? [])
       }
@@ -120,7 +120,8 @@ package struct RotationOperation: Sendable {
     switch rotation {
     case .revocation, .certificates: return
     case .authority, .secretsKey, .tokenKey:
-      // Only `certs rotate-ca` gets past an expired CA.
+      // An unfinished revocation blocks other rotations, except while a CA is expired, because only
+      // `certs rotate-ca` can repair that.
       guard let revocation = try session.state.read().revocation,
         try store.expiredAuthorities(isReplaced: false).isEmpty,
         try store.expiredAuthorities(isReplaced: true).isEmpty
@@ -133,7 +134,10 @@ package struct RotationOperation: Sendable {
     }
   }
 
-  /// A new rotation needs hosts that match the spec, and an interrupted one shows how they differ.
+  /// Plans the remaining steps of the rotation.
+  ///
+  /// A new rotation requires hosts that match the spec. A resumed one shows their differences in
+  /// the plan instead.
   private func plan() async throws -> (RotationPlan, ObservedCluster?) {
     var expired: [AuthorityName] = []
     var begun: [AuthorityName] = []

@@ -6,7 +6,7 @@ package import Planner
 import Spec
 import Values
 
-/// The credentials that a rotation replaces, while everything works.
+/// The credentials that a rotation replaces on a running cluster.
 package enum Rotation: Sendable, Equatable {
   case authority(AuthorityName)
   /// The key that encrypts Secrets in etcd.
@@ -14,7 +14,7 @@ package enum Rotation: Sendable, Equatable {
   /// The key that signs the tokens of service accounts.
   case tokenKey
   case certificates([LeafName])
-  /// Everything that these hosts have, or a copy of the state directory.
+  /// All credentials of these hosts and, with `includesOperator`, those in a state directory.
   case revocation(hosts: [String], includesOperator: Bool)
 }
 
@@ -25,9 +25,9 @@ enum RotationStep: Sendable, Equatable {
     /// Checks that nothing differs. Later, a broken host would look like a host that rejects the
     /// new CA.
     case check
-    /// Workers that miss this rollout would lose the API with the next step.
+    /// Must reach every worker, because one that misses it would lose API access in the next step.
     case toAllWorkers
-    /// No plan was possible before, so the user sees this one.
+    /// Shows its plan and asks first, because an expired CA made it impossible to plan earlier.
     case afterAsking
     /// The rollout ends with the checks, and may leave out a server.
     case renewal
@@ -44,7 +44,7 @@ enum RotationStep: Sendable, Equatable {
   case rollOut(RollOut)
   case restartWorkloads(WorkloadRestart.Purpose, isRepair: Bool)
   case withdrawAuthorities, saveEtcd
-  /// nil ends the revocation.
+  /// Records the progress of a revocation; nil marks it as finished.
   case record(RevocationRecord?)
   case replaceSharedKey
   case isolateNodes([String])
@@ -110,7 +110,8 @@ package struct RotationPlan: Sendable {
   let steps: [RotationStep]
   /// Whether an interrupted run has done the first steps.
   let continues: Bool
-  /// How the hosts differ from the spec and the credentials; nil while an expired CA hides that.
+  /// How the hosts differ from the spec and the credentials; nil if an expired CA prevents
+  /// planning.
   package internal(set) var pending: ClusterPlan?
   var warnings: [String] = []
   private(set) var revocation: Revocation?
@@ -126,7 +127,10 @@ package struct RotationPlan: Sendable {
     self.revocation = revocation
   }
 
-  /// `expired` are the CAs to replace first, and `begun` those that a run has replaced since they expired.
+  /// Plans a rotation that has reached `phase`.
+  ///
+  /// `expired` are the expired CAs, which are replaced first. `begun` are expired CAs whose
+  /// replacement an earlier run has started.
   init(
     _ rotation: Rotation,
     of cluster: ClusterSpec,
@@ -148,8 +152,8 @@ package struct RotationPlan: Sendable {
     switch rotation {
     case .authority(let name):
       if !dead.isEmpty {
-        // The CAs of one cluster usually expire together, and then nothing works that could be
-        // kept.
+        // Replace all expired CAs in one step. They usually expire together, and the cluster is
+        // down then, so there is no availability to preserve.
         steps +=
           expired.isEmpty ? [.rollOut(.usual)] : [.replaceExpired(expired), .rollOut(.afterAsking)]
         if dead.contains(.cluster) { steps.append(.restartWorkloads(.newCA, isRepair: true)) }
@@ -193,8 +197,9 @@ package struct RotationPlan: Sendable {
 
   var restartsWorkloads: Bool { steps.contains { $0.effect.impact == .restartsWorkloads } }
 
-  /// The effects that need no further confirmation, because later steps can be planned only as the
-  /// rotation proceeds.
+  /// The changes that confirming this plan approves in advance.
+  ///
+  /// They are needed because later steps can be planned only as the rotation proceeds.
   var agreement: ApprovedChanges {
     var agreement: ApprovedChanges = .procedure
     if let pending { agreement.add(pending) }

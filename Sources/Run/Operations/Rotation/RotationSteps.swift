@@ -56,13 +56,15 @@ struct RotationSteps: Sendable {
     try await FinalComparison(try await clients(), session.stateReader).readyPods(without: absent)
   }
 
-  /// Returns the workloads that have lost pods since they were `ready`, and the hosts that runs have left.
+  /// Returns the workloads that have lost pods since the count `ready`, and recorded stray hosts.
   func leftovers(since ready: Replicas?) async throws -> [Failure] {
     let comparison = FinalComparison(try await clients(), session.stateReader, timeout: timeout)
     return try await comparison.recordedHosts() + comparison.regressions(since: ready)
   }
 
-  /// A control plane that has lost its role while it was down returns with its API server.
+  /// Returns the spec with the control plane role added to the hosts that still have it on record.
+  ///
+  /// A host that lost the role while it was down still runs its API server when it returns.
   private func withPreviousServers() throws -> ClusterSpec {
     let known: [KnownHost] = try session.state.knownHosts()
     let names: [String] = known.filter { $0.roles.contains(.controlPlane) }.map(\.name)
@@ -92,9 +94,10 @@ struct RotationSteps: Sendable {
     try await clients().withdrawPreviousAuthorities()
   }
 
-  /// With this snapshot, a restore brings back no retired key and no previous token.
+  /// Takes an etcd snapshot, so that a later restore brings back no retired key or old token.
   ///
-  /// Older ones still work, so a failure must not make anybody repeat the rotation.
+  /// A failure is only a warning. Older snapshots still work, and an error might make the user
+  /// repeat the rotation.
   func saveEtcd() async throws {
     await session.events(.phase("save etcd"))
     do { try await EtcdOperation(session).save() } catch let all as Failures {
@@ -143,7 +146,7 @@ struct RotationSteps: Sendable {
     }
   }
 
-  /// Checks that the API's endpoint outlives the previous kubeconfigs.
+  /// Checks that the API endpoint does not depend on static pods whose kubeconfigs become invalid.
   func requireLastingEndpoint() async throws {
     try await EndpointPods.requireNone(
       clients(),
@@ -174,7 +177,7 @@ struct RotationSteps: Sendable {
     )
   }
 
-  /// Checks that the absent hosts run no nodes; Kubernetes needs about a minute to notice that.
+  /// Waits until the Nodes of unreachable hosts are not Ready, which can take about a minute.
   private func requireDown(_ clients: ClusterClients) async throws {
     let poll = Poll(until: "the absent nodes are not Ready", timeout: timeout, session.events)
     while !absent.isEmpty, let node = try await clients.nodes(Array(absent)).first(where: \.ready) {

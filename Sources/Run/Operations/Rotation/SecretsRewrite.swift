@@ -39,8 +39,9 @@ struct SecretsRewrite: Sendable {
         guard let value = try await etcd.value(of: "/registry/secrets/\(namespace)/\(name)") else {
           continue
         }
-        // `k8s:enc:secretbox:v1:key2:…`. The next byte is random, and in a string it could be an accent
-        // on the colon.
+        // The value starts with `k8s:enc:secretbox:v1:key2:`. Decode only ASCII, because the
+        // ciphertext could form a combining character that merges with the last colon and breaks
+        // the match.
         let start = String(decoding: value.prefix { $0 < 128 }, as: UTF8.self)
         if !start.hasPrefix("k8s:enc:") || !start.contains(mark) {
           left.append("\(namespace)/\(name)")

@@ -27,7 +27,8 @@ struct StoredTokens: Sendable {
   func renew() async throws {
     await session.events(.phase("renew the tokens in secrets"))
     let clients = try await session.stateReader.recordedControlPlane().clients
-    // A revoked holder could set a mark that consists of public values.
+    // During a revocation, salt the annotation that marks a token as renewed. The revoked party
+    // could otherwise compute it from the public key, and set it to keep an old token.
     let isRevoking: Bool = try session.state.read().revocation != nil
     let salt: String = isRevoking ? clients.pki?.leaves[.admin]?.certificate ?? "" : ""
     let key = clients.pki.map { Digest(of: $0.serviceAccountPublicKey + salt).hex } ?? ""
@@ -40,7 +41,7 @@ struct StoredTokens: Sendable {
       if before == nil { await warn(of: secrets.filter(\.isImmutable)) }
       let old = secrets.filter { !$0.isImmutable && ($0.key != key || !$0.hasToken) }
       guard let first = old.first else { return }
-      // Large clusters have thousands.
+      // Restart the timeout on progress, because large clusters have thousands of these Secrets.
       if before.map({ old.count < $0 }) ?? true { poll.extend() }
       before = old.count
       for secret in old where secret.key != key {

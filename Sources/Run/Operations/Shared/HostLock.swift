@@ -18,7 +18,7 @@ actor HostLock {
   enum State: Sendable {
     /// The lock is lost, or was not asked for yet.
     case open
-    /// With the host's version of the shared state.
+    /// This run holds the lock; `version` is the host's version of the shared state.
     case held(version: Int, heard: ContinuousClock.Instant)
     case busy(person: String)
     case failed(Failure)
@@ -78,7 +78,7 @@ actor HostLock {
     let words: [Substring] = line.split(separator: " ")
     guard words.count >= 2, words[0] == "held" else { return }
     ticket = String(words[1])
-    // After a silence, the line may be an old one from a buffer.
+    // Once the lock has timed out, ignore further lines: they may be stale, buffered output.
     if case .held = last, case .open = state { return }
     last = .held(version: words.last.flatMap { Int($0) } ?? 0, heard: .now)
     signal.finish()

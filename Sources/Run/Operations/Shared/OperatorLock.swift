@@ -8,15 +8,18 @@ import Values
 
 /// Keeps operators who share the state from changing the cluster at the same time.
 ///
-/// A run needs most servers of its spec, and none may be held by somebody else. Nothing stays
-/// locked after a run that was killed. Only `ClusterSession.exclusively` takes it.
+/// A run must lock a majority of the spec's servers, and no server may be locked by another
+/// operator. A killed run leaves no lock behind. Only `ClusterSession.exclusively` takes this lock.
 actor OperatorLock {
   private let session: ClusterSession
-  /// The members of etcd and then the other control planes of the spec, each sorted.
+  /// The hosts that count towards the majority: etcd members, then other control planes, each
+  /// sorted.
   private let voters: [String]
-  /// Also on previous control planes, where an operator with the previous spec looks for the lock.
+  /// The lock on each voter, and on previous control planes, which an operator with an older spec
+  /// locks.
   private let holds: [String: HostLock]
-  /// Asks the previous control planes, of which a dead one takes an SSH timeout.
+  /// The task that locks previous control planes in the background, as a dead one costs an SSH
+  /// timeout.
   private var asking: Task<Void, Never>?
   private var countsPreviousHosts: Bool = false
   /// Why the run has lost the lock permanently.
@@ -26,7 +29,8 @@ actor OperatorLock {
     let voters: [String] = [Role.etcd, .controlPlane].flatMap {
       session.cluster.hosts(with: $0).map(\.name).sorted()
     }.distinct
-    // A login that another host has now would lock that machine twice.
+    // Skip a recorded host whose SSH address now belongs to another host, or that machine would be
+    // locked twice.
     let known: [KnownHost] = try session.state.knownHosts().filter { known in
       known.roles.contains(.controlPlane)
         && !session.cluster.hosts.contains { $0.name != known.name && known.hasLogin(of: $0) }
@@ -70,7 +74,7 @@ actor OperatorLock {
       do {
         result = try await StateDirectory.$sharing.withValue(sharing) { try await body() }
       } catch {
-        // Others need the new certificates of a run that failed, too.
+        // Upload the state even after a failure, because other operators need any new certificates.
         if !(error is CancellationError) { try? await lock.pushIfHeld() }
         throw error
       }
@@ -84,7 +88,7 @@ actor OperatorLock {
     }
   }
 
-  /// Whether no other set of `voters` can be enough at the same time; the first voter breaks a tie.
+  /// Whether `held` is a majority of `voters`; exactly half is enough if it has the first voter.
   static func isEnough(_ held: Set<String>, of voters: [String]) -> Bool {
     let twice: Int = 2 * voters.count { held.contains($0) }
     return twice > voters.count || twice == voters.count && held.isSuperset(of: voters.prefix(1))
@@ -94,8 +98,8 @@ actor OperatorLock {
     countsPreviousHosts = !readsFirst
     _ = try await take(within: patience, attempts: 5)
     guard readsFirst else { return await namePreviousHosts() }
-    // Previous control planes get one attempt: a plan must not come from the time of another
-    // operator's run.
+    // Try previous control planes only once. Planning starts now, so waiting for another operator's
+    // lock would accept a plan that was read during that operator's run.
     let previous: [HostLock] = holds.filter { !voters.contains($0.key) }.map(\.value)
     asking = Task {
       await withTaskGroup(of: Void.self) { group in
@@ -129,7 +133,7 @@ actor OperatorLock {
     if let loss { throw loss }
     do {
       if writes { try await awaitPreviousHosts() }
-      // The retries outlast a new run that has locked some of the hosts.
+      // Retry longer than `begin` does, so that a competing new run gives up its locks first.
       guard let version = try await take(within: patience, attempts: 10) else { return }
       try await SharedState(session).settle()
       try session.state.requireNewest(version)
@@ -139,7 +143,9 @@ actor OperatorLock {
     }
   }
 
-  /// Without the lock, a new version would end the run of the operator who has it.
+  /// Uploads the changed state, but only while this run still holds the lock.
+  ///
+  /// Otherwise the new version would abort the run of the operator who holds it now.
   private func pushIfHeld() async throws {
     guard try hasNewState() else { return }
     do { try await confirm(within: .zero) } catch {
@@ -159,10 +165,11 @@ actor OperatorLock {
     for hold in holds.values { await hold.release() }
   }
 
-  /// Returns the newest version on the control planes; nil if no host had to be asked.
+  /// Takes the missing locks, and returns the newest version of the shared state on the voters.
   ///
-  /// Hosts that have failed are asked again only if the run needs them, for as long as `patience`.
-  /// Hosts that somebody else holds get `attempts`, one a second.
+  /// Returns nil if no lock had to be taken. Failed hosts are retried for up to `patience`, but
+  /// only while the majority is missing. Hosts that another operator has locked are tried
+  /// `attempts` times, once a second.
   private func take(within patience: Duration, attempts: Int) async throws -> Int? {
     var found: Tally = await tally()
     guard !found.open.isEmpty else { return nil }

@@ -21,7 +21,10 @@ import Foundation
 /// them.
 package struct SharedState: Sendable {
   private let session: ClusterSession
-  /// A pull changes no host, and compares the owners itself.
+  /// Whether scripts first check that the host belongs to this cluster.
+  ///
+  /// False for a pull, which changes no host and checks the cluster identity of the downloaded
+  /// state instead.
   private var checksOwner: Bool = true
 
   package init(_ session: ClusterSession) {
@@ -44,9 +47,10 @@ package struct SharedState: Sendable {
     try await session.exclusively(createsState: false) { try await share(passphrase: passphrase) }
   }
 
-  /// Begins again after a restore from the shared state that is unpacked in `directory`.
+  /// Shares the state again after a restore from the shared state that is unpacked in `directory`.
   ///
-  /// Other operators may have later versions of the lost cluster, which must count as older.
+  /// The version number jumps ahead, because other operators may have later versions from the lost
+  /// cluster, which must count as older.
   package func resume(from directory: String, passphrase: Sensitive) async throws {
     let floor: Int = (Self.version(in: directory) ?? 0) + 10_000
     try await session.exclusively(createsState: false) {
@@ -69,7 +73,8 @@ package struct SharedState: Sendable {
       $0.kind == .preflight
     }
     guard strangers.isEmpty else { throw Failures(strangers) }
-    // After a reset, the hosts have none, but other operators still remember the last one.
+    // Continue the version numbers. After a reset the hosts have no shared state, but other
+    // operators still remember the last version.
     let previous = try await max(versions().values.max() ?? 0, state.sharedVersion())
     guard try previous == state.sharedVersion() || state.shared() != nil else {
       throw Failure(
@@ -124,7 +129,8 @@ package struct SharedState: Sendable {
     }
     try Task.checkCancellation()
     guard let newest = found.values.max() else { return await session.events(Self.unshared) }
-    // A host that has missed the newest version would accept another one with its number.
+    // Check all hosts before uploading. A host that missed the newest version would otherwise
+    // accept different content under the same version number.
     guard newest <= record.version else { throw Self.conflict }
     let version = record.version + 1
     let key = try JSONDecoder().decode(EncryptedFile.Key.self, from: record.key)
@@ -185,7 +191,8 @@ package struct SharedState: Sendable {
     }
   }
 
-  /// Finds out whether the next version on the hosts is the one that an interrupted run has sent.
+  /// If an interrupted run's upload of the shared state reached a host, records that version
+  /// locally.
   func settle() async throws {
     guard let record = try state.shared(), let sent = record.sent else { return }
     let next = record.version + 1
@@ -265,8 +272,8 @@ package struct SharedState: Sendable {
           remedy: "move that directory aside, and run the same command again"
         )
       }
-      // Hosts cannot change what is in the file, but they can offer an old one. Early copies of
-      // format 0 do not say their version.
+      // Detect a rollback: a host cannot alter the encrypted file, but it can serve an old one.
+      // Early files of format 0 contain no version number.
       let found: Int = Self.version(in: directory) ?? version
       guard found == version, try version >= state.shared()?.version ?? 0 else {
         throw Failure(

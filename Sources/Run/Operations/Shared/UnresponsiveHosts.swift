@@ -1,7 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The control planes that have not answered lately, so that a run does not wait for them at each
-/// record.
+/// The control planes that recently did not answer, so that not every state upload waits for them.
 actor UnresponsiveHosts {
   private static let pause = Duration.seconds(120)
 

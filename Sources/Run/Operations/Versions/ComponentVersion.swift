@@ -12,9 +12,9 @@ package struct ComponentVersion: Encodable, Sendable {
   package let newestPatch: String
   package let nextMinor: String?
   package let endOfLife: String?
-  /// Whether its site has answered; otherwise only the catalog's releases count.
+  /// Whether the project's release list was fetched; otherwise only the catalog's releases count.
   package let confirmed: Bool
-  /// The line of the spec for the newest patch, or else for the next minor.
+  /// The line to put in the spec to get the newest patch, or else the next minor.
   package let change: String?
 }
 

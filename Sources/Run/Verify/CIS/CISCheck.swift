@@ -83,7 +83,7 @@ package struct CISCheck: Sendable, Equatable, Encodable {
 }
 
 extension [CISCheck] {
-  /// A check passes only if it passes on all hosts.
+  /// A one-line summary, in which a check counts as passed only if it passes on all hosts.
   package var summary: String {
     let groups: [[CISCheck]] = [[CISCheck]](Dictionary(grouping: self, by: \.id).values)
     let failed: [[CISCheck]] = groups.filter { $0.contains { $0.verdict == .fail } }

@@ -13,7 +13,7 @@ struct HookRun: Sendable {
   let timeout: Duration
   let api: KubernetesAPI
 
-  /// A hook that fails stays, so that its log can be read.
+  /// Runs the hooks; a failed hook is not deleted, so that the user can read its log.
   func run(_ hooks: [Hook]) async throws {
     var resources = try await api.resources(of: Set(hooks.map(\.object.apiVersion)))
     resources.expect(hooks.map(\.object))

@@ -6,7 +6,7 @@ import Objects
 import Planner
 import Values
 
-/// Writes what `NodePlanner` finds for the nodes as they are now.
+/// Applies the Node changes that `NodePlanner` computes from the live Node objects.
 struct NodeApplier: Sendable {
   let planner: NodePlanner
 

@@ -18,14 +18,14 @@ struct ObjectApplication: Sendable {
   /// that a webhook has made for itself.
   static let timeout = Duration.seconds(90)
 
-  /// How long admission may need to see a new account, class or schema of the same run.
+  /// How long admission caches may take to see a ServiceAccount, class or schema from this run.
   private static let cacheDelay = Duration.seconds(10)
 
   func apply(_ changes: [ObjectComparison.Pending], _ api: KubernetesAPI) async throws {
     for pending in changes {
       if pending.step == .replace { try await delete(pending.path, pending.change.name, api) }
       if pending.step != .record { try await apply(pending, api) }
-      // After an interruption between the two, a Job runs twice rather than never.
+      // Record a Job after applying it, so that an interruption runs it twice rather than never.
       if let record = JobRuns.patch(recording: pending.object) {
         _ = try await api.merge(record, into: ApplySet.path)
       }

@@ -7,7 +7,7 @@ import Objects
 import Planner
 import Values
 
-/// Writes the objects of a plan, as its reader has seen them.
+/// Applies API objects exactly as `ObjectReader` rendered them for the plan.
 struct ObjectApplier: Sendable {
   let reader: ObjectReader
 

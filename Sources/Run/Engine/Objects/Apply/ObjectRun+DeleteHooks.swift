@@ -18,7 +18,9 @@ extension ObjectRun {
     _ = try await api.merge(ChartRecord.patch(storingDeleteHooks: release), into: ApplySet.path)
   }
 
-  /// Looks at the cluster again, because another tool may have taken the chart since the plan.
+  /// Runs the delete hooks of a removed chart, if they are still due.
+  ///
+  /// It reads the cluster again, because another tool may have taken over the chart since the plan.
   func runDeleteHooks(_ listed: [ObjectChange]) async throws {
     let all = try await reader.comparison(of: desired, only: []).chartRemoval.due
     guard let first = listed.first,
@@ -38,7 +40,8 @@ extension ObjectRun {
       failure.remedy = others + DeleteHooks.wayOut(for: due.chart)
       throw failure
     }
-    // The removals that follow take away the accounts with which these hooks could run again.
+    // Mark the hooks as done. The next steps delete their ServiceAccounts, so they cannot run
+    // again.
     _ = try await api.merge(due.event.completion, into: DeleteHooks.path(for: due.chart))
   }
 }

@@ -13,7 +13,7 @@ import Values
 /// Runs one step in the API, with the objects that were rendered for its plan.
 struct ObjectRun: Sendable {
   let desired: DesiredObjects
-  /// Whether the plan was made without the API, so that the next one can show what it has missed.
+  /// Whether the plan was made without the API; changes that it missed are left to the next plan.
   var isBlind = false
   /// How long one hook may take, or a rollout without progress.
   let timeout: Duration
@@ -60,7 +60,9 @@ struct ObjectRun: Sendable {
     )
   }
 
-  /// Compares the objects again, because earlier steps may have brought their kinds and webhooks.
+  /// Applies the listed objects that still differ.
+  ///
+  /// It compares them again, because earlier steps may have installed their CRDs and webhooks.
   private func apply(_ listed: [ObjectChange]) async throws {
     var left = Dictionary(listed.map { ($0.identity, $0) }) { first, _ in first }
     let what = "the cluster has the kinds of all objects"
@@ -72,7 +74,8 @@ struct ObjectRun: Sendable {
       }
       try await application(found.prerequisites).apply(pending, api)
       for done in pending { left[done.object.identity] = nil }
-      // The charts of the next plan may bring what the other objects need.
+      // After planning without the API, ignore rejected objects if there are charts. The next plan
+      // installs those charts, which may provide what the objects need.
       guard let fault = found.faults.first, !isBlind || desired.releases.isEmpty else { return }
       guard found.lacksKinds, try await poll.again(fault.what, after: .seconds(2)) else {
         throw Failures(found.faults)
@@ -87,7 +90,8 @@ struct ObjectRun: Sendable {
       let removal = found.removals.first {
         $0.change.identity == shown.identity && $0.change.action == shown.action
       }
-      // A dependent of several objects is deleted with whichever is deleted last.
+      // Accept any loss that the plan listed for this step. An object with several owners is
+      // garbage-collected with whichever owner is deleted last.
       var covered = shown
       covered.losses = listed.flatMap(\.losses)
       guard let removal, try removal.change.isCovered(by: covered, isBlind: isBlind) else {
@@ -104,7 +108,9 @@ struct ObjectRun: Sendable {
     }
   }
 
-  /// Returns false if the object keeps Kubewright's fields, because it is invalid without them.
+  /// Removes the fields that Kubewright manages from an object, with an empty server-side apply.
+  ///
+  /// Returns false if the fields stay, for example because the object is invalid without them.
   private func withdrawFields(_ removal: ObjectRemoval) async throws -> Bool {
     guard let empty = removal.withdrawal else { return false }
     let result: ApplyResult = try await api.apply(

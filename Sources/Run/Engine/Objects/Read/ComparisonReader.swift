@@ -14,7 +14,7 @@ import Values
 struct ComparisonReader: Sendable {
   let api: KubernetesAPI
 
-  /// Returns the lines of the plan by stage, what they leave out, and warnings about what they may lack.
+  /// Returns the object changes by stage, the skipped objects, and warnings about missed changes.
   /// - Throws: `Failures` if the API server rejects an object that hosts need.
   func changes(of wanted: DesiredObjects) async throws -> (
     lines: [Stage: [ObjectChange]], held: SkippedObjects, warnings: [String]
@@ -23,7 +23,8 @@ struct ComparisonReader: Sendable {
     var desired: DesiredObjects = wanted
     var ready: Int = wanted.readyCharts
     try desired.holdRejected(in: found)
-    // Templates choose API versions by the release, which earlier stages are about to change.
+    // Postpone all charts until the API server is upgraded, because their templates choose API
+    // versions by the Kubernetes release.
     if ready > 0, try await isOlder(than: desired.minor) { ready = 0 }
     var changes = found.changes
     changes[.addons] = try await lines(of: desired, found, ready: ready)
@@ -79,7 +80,8 @@ struct ComparisonReader: Sendable {
     let resources = served
     let isSupported = try await supportsDryRuns
     async let unwanted = members(scope, resources)
-    // A large CustomResourceDefinition keeps an API server busy for a second.
+    // Weight requests by size: a large CustomResourceDefinition occupies an API server for a
+    // second.
     let results = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
       1 + $0.content.encoded.count / 16_384
     } _: { object -> (outcome: ObjectDryRun.Outcome, warnings: [String]) in
@@ -102,7 +104,7 @@ struct ComparisonReader: Sendable {
   private func withParent(_ scope: ComparisonScope) async throws -> (ComparisonScope, APIResources)
   {
     if case .none = scope.pruning { return (scope, APIResources()) }
-    // The parent is a ConfigMap.
+    // Always discover "v1", because the ApplySet's parent object is a ConfigMap.
     async let served = api.resources(of: scope.apiVersions.union(["v1"]))
     let parent: JSONValue? = try await api.get(ApplySet.path)
     return (scope.withParent(parent), try await served)

@@ -67,7 +67,8 @@ package enum ManifestFiles {
           faults.append(error)
         }
       }
-      // An unmounted disk or a wrong branch must not delete everything that was there.
+      // An empty source is an error. Otherwise an unmounted disk or a wrong Git branch would prune
+      // all objects that came from it.
       if objects.count + faults.count == before {
         faults.append(
           Failure(

@@ -24,9 +24,9 @@ extension ObjectReader {
     return try await clients.withAnyAPI { try await differences(in: $0) }
   }
 
-  /// Asks the API server of `host` for its objects and its readiness at the same time.
-  /// - Returns: nil without a ready server, or if a request gets no answer. `changes` then asks
-  ///   again, when the hosts no longer load the link.
+  /// Compares the objects on the API server of `host` while checking that server's readiness.
+  /// - Returns: nil if the server is not ready or a request gets no answer. `changes` then retries
+  ///   later, when reading the hosts no longer competes for bandwidth.
   func differences(on host: String?) async -> EarlyAnswer? {
     guard let host else { return nil }
     return try? await clients.withAPI(of: host) { api -> EarlyAnswer? in

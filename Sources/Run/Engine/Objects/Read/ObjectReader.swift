@@ -16,7 +16,7 @@ package struct ObjectReader: Sendable {
   package let cluster: ClusterSpec
   /// The objects of `spec.manifests`; nil if they and the add-ons wait for another plan.
   private(set) var manifests: [APIObject]?
-  /// Empty if another upgrade follows.
+  /// The charts to render; empty for an intermediate step of a multi-step upgrade.
   private let charts: [Chart]
   var spec: SpecObjects
   let clients: ClusterClients
@@ -95,7 +95,7 @@ package struct ObjectReader: Sendable {
         comparisonWarnings = found.warnings
         return found.changes
       } catch let failure as Failure where failure.kind == .unreachable {
-        // Earlier stages repair the API server, except that of EKS.
+        // Plan without the API, since earlier stages will repair it. On EKS they cannot.
         if !spec.hasAddons { return [:] }
       }
     }
@@ -105,7 +105,8 @@ package struct ObjectReader: Sendable {
       releases = try await render(nil)
       changes = try await desired(releases, nil).creations
     } else {
-      // Templates may need the cluster, and manifests the charts' kinds. A repair needs neither.
+      // Leave charts and manifests to the next plan; repairing the API server needs neither. Chart
+      // templates may query the cluster, and manifests may need the charts' CRDs.
       if !charts.isEmpty { manifests = nil }
       changes = try await desired([], nil).repairs(before: charts.map(\.spec))
     }
@@ -113,10 +114,10 @@ package struct ObjectReader: Sendable {
     return changes
   }
 
-  /// Returns how add-ons and manifests in an API of `release` differ from the spec; none if it does
-  /// not answer.
+  /// Previews the add-on and manifest changes after an upgrade, while the API still runs `release`.
   ///
-  /// It may lack some of their kinds and fields until it has the release of the spec.
+  /// The older API server may lack some of their kinds and fields. The result is empty if it does
+  /// not answer.
   func laterChanges(from release: KubernetesVersion) async throws -> [ObjectChange] {
     do {
       return try await clients.withAnyAPI { api in
@@ -134,7 +135,7 @@ package struct ObjectReader: Sendable {
       try wanted(hasForeignDNS: false)[.addons, default: []] + releases.flatMap(\.objects)
     let classes = objects.filter { $0.groupKind == DefaultStorage.kind }
     var live: [APIObject]?
-    // The pods of a chart may create classes.
+    // Check with any chart, because its pods may create StorageClasses that it does not render.
     if !isBlind, !classes.isEmpty || !releases.isEmpty {
       live = try await unlessDown {
         try await clients.withAnyAPI { api in
@@ -147,9 +148,10 @@ package struct ObjectReader: Sendable {
       + UnenforcedPolicies.warnings(among: objects, in: cluster.network)
   }
 
-  /// Returns the objects whose pods must run before the run is done, and the others.
+  /// Splits the workloads into those that this run waits for and the others.
   ///
-  /// The first are those that are `changed`, by identity. `up` adds the add-ons and the pod network.
+  /// Every run waits for the workloads whose identity is in `changed`. `up` also waits for the
+  /// add-ons and the pod network.
   func workloads(changed: Set<String>) async throws -> (awaited: [APIObject], others: [APIObject]) {
     guard try wanted(hasForeignDNS: false)[.addons]?.isEmpty == false || !charts.isEmpty else {
       return ([], [])
@@ -208,7 +210,9 @@ package struct ObjectReader: Sendable {
       .releases(on: api)
   }
 
-  /// Puts `releases` among the other objects; `minor` is nil if the API runs the spec's minor.
+  /// Returns all desired objects, including those of the rendered charts in `releases`.
+  ///
+  /// `minor` is the API server's minor version; nil if it matches the spec.
   func desired(_ releases: [Release], _ api: KubernetesAPI?, at minor: Minor? = nil)
     async throws -> DesiredObjects
   {

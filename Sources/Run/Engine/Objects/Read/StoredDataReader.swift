@@ -5,14 +5,14 @@ import Manifests
 import Objects
 import Values
 
-/// Reads what `StoredData` asks for, and each list and owner once.
+/// Fetches the lists and owner objects that `StoredData` queries, each only once.
 struct StoredDataReader {
   private let api: KubernetesAPI
   private var data = StoredData()
 
   init(api: KubernetesAPI) { self.api = api }
 
-  /// Calls the pure function `decide` until it has no more questions.
+  /// Calls the pure function `decide`, and fetches and retries whenever it throws a `Query`.
   mutating func answering<Value>(_ decide: (StoredData) throws -> Value) async throws -> Value {
     while true {
       do { return try decide(data) } catch let question as StoredData.Query {
@@ -46,10 +46,10 @@ struct StoredDataReader {
     }
   }
 
-  /// Leaves out the data of Secrets.
+  /// Lists the objects that are not being deleted, without the `data` of Secrets.
   private func read(_ list: StoredData.List) async throws -> [APIObject] {
     let place = list.namespace.map { "namespaces/\($0)/" } ?? ""
-    // Helm's records are large, and have no owners.
+    // Skip Helm's release Secrets, which are large and have no owner references.
     let query = list.kind == "Secret" ? "?fieldSelector=type%21%3Dhelm.sh%2Frelease.v1" : ""
     let all = try await api.list("/api/v1/\(place)\(list.kind.lowercased())s\(query)") {
       APIObject(item: $0.merging(["data": .null]), apiVersion: "v1", kind: list.kind)

@@ -19,15 +19,16 @@ struct PodHistory {
   /// How long a lasting problem may exist before it counts: a registry may fail once.
   private static let timeout = Duration.seconds(10)
 
-  /// How long a crash loop may outlast all other activity: pods often crash until others run.
+  /// How long a crash loop is tolerated after the rollout last made progress.
   ///
-  /// In that time, a kubelet starts a new container five times.
+  /// Pods often crash until their dependencies run. In this time, a kubelet starts a container five
+  /// times.
   private static let crashTimeout = Duration.seconds(90)
 
   /// How many polls have found new progress in the rollout.
   private(set) var progress = 0
 
-  /// `counts` has numbers that grow during the rollout.
+  /// Records one poll; `counts` holds progress counters, such as the updated replicas.
   mutating func note(_ pods: [JSONValue], counts: [String: Int] = [:], at now: Duration) {
     let found = pods.compactMap(PodProblem.init)
     let previous = records
@@ -60,7 +61,9 @@ struct PodHistory {
     }
   }
 
-  /// Names the pod's containers that have started, in the same way as for its successor.
+  /// Returns a key for each started container of the pod.
+  ///
+  /// Keys use the node and container names, so that a replacement pod does not count as progress.
   private static func starts(of pod: JSONValue) -> [String] {
     let node = pod["spec"]?["nodeName"]?.string ?? ""
     let statuses: [JSONValue] = ["initContainerStatuses", "containerStatuses"]

@@ -50,7 +50,10 @@ struct RejectedPods: Sendable {
     TerminalText.escape("\(workload.title) gets no pods: \(Redactor(secrets).redact(message))")
   }
 
-  /// A workload that is not among the spec's `objects` comes from the operator of a chart.
+  /// Returns advice on how to get the pods admitted.
+  ///
+  /// A workload that is not in `objects` is assumed to come from an operator that a chart
+  /// installed.
   func remedy(among objects: [APIObject]) -> String {
     guard message.contains("violates PodSecurity") else {
       return "fix the cause; Kubernetes then tries again by itself"

@@ -55,7 +55,7 @@ struct RolloutWatch {
       return true
     }
     stall.failure = try await watch.explained(stall.failure)
-    // Workloads may wait for a worker that does not work.
+    // Only warn if workers were skipped, because the rollout may be waiting for one of them.
     guard !skippedNodes.isEmpty else { throw stall.offeringOptions }
     await loop.events(.note("warning: \(stall.failure)"))
     return false
@@ -98,7 +98,7 @@ struct RolloutWatch {
     for found in history.problems {
       let owner: String? = latest.owners["\(found.namespace)/\(found.pod)"]
       guard seen.insert(owner).inserted else { continue }
-      // The log of another chart's pod may have secrets that are unknown here.
+      // Show logs only for awaited workloads. Another chart's pod may log secrets we cannot redact.
       let showsLog: Bool = owner != nil && worst.count < Self.mostDetails
       let problem: PodProblem = try await withAPI { api in
         found.told(by: try await api.event(about: found) ?? found.message)
@@ -110,7 +110,7 @@ struct RolloutWatch {
     var remedies: [String] =
       worst.filter(\.isLasting).map(history.remedy)
       + latest.refused.map { $0.remedy(among: workloads) }
-    // Pods that only wait may need those that fail or are refused.
+    // Advise on waiting pods only as a fallback: they may depend on the failing or rejected pods.
     if remedies.isEmpty { remedies = worst.map(history.remedy) }
     guard !remedies.isEmpty else { return failure }
     var failure: Failure = failure
@@ -141,7 +141,7 @@ extension KubernetesAPI {
     switch problem.kind {
     case .image: isWanted = { $0["message"]?.string?.hasPrefix("Failed to pull image") == true }
     case .creating:
-      // The pod has a node now.
+      // The pod has been scheduled by now, so FailedScheduling events are stale.
       isWanted = { $0["type"]?.string == "Warning" && $0["reason"]?.string != "FailedScheduling" }
     default: return nil
     }

@@ -13,14 +13,14 @@ struct Rollouts: Sendable {
   /// The identity of the workload of each of those pods, by `NAMESPACE/NAME`.
   private(set) var owners: [String: String] = [:]
   private(set) var refused: [RejectedPods] = []
-  /// The pods that may bring the pod network, while the others wait for it.
+  /// Host-network pods that may be CNI agents; read only while nodes lack a pod network.
   private(set) var networkPods: [JSONValue] = []
   /// Numbers that grow during a rollout, by what they count.
   private(set) var counts: [String: Int] = [:]
 
   init() {}
 
-  /// No rollout waits for the pods that need one of the broken `nodes`.
+  /// Reads the rollouts of `workloads`, ignoring pods that need one of the broken `nodes`.
   init(of workloads: [APIObject], without nodes: Set<String>, _ api: KubernetesAPI) async throws {
     let resources = try await api.resources(of: Set(workloads.map(\.apiVersion)))
     let found = try await workloads.concurrentMap(limit: KubernetesAPI.requestLimit) {
@@ -69,7 +69,9 @@ struct Rollouts: Sendable {
     return Set(items.map { NodeStatus($0) }.filter { !$0.isSchedulable }.map(\.name))
   }
 
-  /// The chart of a pod network may have only an operator, which starts the network's pods later.
+  /// Adds the host-network pods of one node, if nodes are still waiting for the pod network.
+  ///
+  /// A CNI chart may contain only an operator, so its agent pods belong to no awaited workload.
   private mutating func addNetwork(_ api: KubernetesAPI) async throws {
     // A few nodes are enough; reading all nodes of a large cluster at each poll would cost too
     // much.
