@@ -72,7 +72,7 @@ import Testing
 
   @Test(arguments: [
     (80, "> [##########----------] 50 %  sending binaries"), (40, "> 50 %  sending binaries"),
-    (20, "> 50 %  sending p…"),
+    (20, "> 50 %  sending b…"),
   ])
   func theBarGivesWayToTheText(columns: Int, line: String) {
     let status = StatusLine(text: "sending binaries", meter: ProgressMeter(done: 1, total: 2))

@@ -140,11 +140,11 @@ extension BadFile {
         "c.yaml:28:28: error: spec.hosts[1].labels.a: '-b' is not a label's value (letters, digits, and -_. inside), such as storage",
         "c.yaml:28:34: error: spec.hosts[1].labels['a/b/c']: 'a/b/c' is not a label's key, such as tier",
         """
-        c.yaml:28:47: error: spec.hosts[1].labels.n: must be text, and YAML parses 1 for a number: \
+        c.yaml:28:47: error: spec.hosts[1].labels.n: must be text, and YAML parses 1 as a number: \
         write \"1\"
         """,
         """
-        c.yaml:28:56: error: spec.hosts[1].labels.flag: must be text, and YAML parses true for \
+        c.yaml:28:56: error: spec.hosts[1].labels.flag: must be text, and YAML parses true as \
         true or false: write \"true\"
         """,
         "c.yaml:28:65: error: spec.hosts[1].labels.e: is empty: give a label's value (letters, digits, and -_. inside), or remove the key",

@@ -12,7 +12,7 @@ extension BadFile {
       ],
       expected: [
         """
-        c.yaml:4:9: error: metadata.name: must be text, and YAML parses 12 for a number: write \
+        c.yaml:4:9: error: metadata.name: must be text, and YAML parses 12 as a number: write \
         \"12\"
         """
       ]
@@ -24,7 +24,7 @@ extension BadFile {
       ],
       expected: [
         """
-        c.yaml:4:9: error: metadata.name: must be text, and YAML parses true for true or false: \
+        c.yaml:4:9: error: metadata.name: must be text, and YAML parses true as true or false: \
         write \"true\"
         """
       ]

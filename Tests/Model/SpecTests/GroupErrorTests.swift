@@ -112,7 +112,7 @@ struct GroupErrorTests {
     ),
     system(
       "{files: [{path: /a, from: a, mode: 0644}]}",
-      "files[0].mode: must be text, and YAML parses 0644 for a number: write \"0644\""
+      "files[0].mode: must be text, and YAML parses 0644 as a number: write \"0644\""
     ),
     system(
       "{files: [{path: /a/../etc/hosts, from: a}]}",

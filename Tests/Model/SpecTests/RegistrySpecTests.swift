@@ -83,7 +83,7 @@ import Values
       "[{name: a.b, mirrors: [\(mirror)], \(login)}, {name: r.example, \(login)}]"
     )
     #expect(result.spec != nil)
-    #expect(result.diagnostics.count { $0.description.contains("login of a.b") } == warnings)
+    #expect(result.diagnostics.count { $0.description.contains("credentials of a.b") } == warnings)
   }
 
   @Test func rejectsPasswordsWithoutPrintingThem() {

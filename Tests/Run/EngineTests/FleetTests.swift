@@ -78,7 +78,7 @@ private struct FastTime: TimeSource {
       return
     }
     #expect(failure.kind == .internalError)
-    #expect(failure.why?.contains("Odd") == true)
+    #expect(failure.why?.contains("UnknownError") == true)
   }
 
   @Test func onlyTheChosenHostsAreContacted() async throws {
