@@ -64,7 +64,7 @@ package struct StateReader: Sendable {
 
   /// Returns a reader for the same cluster with other hosts, or another release.
   package func with(_ cluster: ClusterSpec, fleet: Fleet) -> Self {
-    Self(
+    var reader: Self = Self(
       cluster: cluster,
       state: state,
       fleet: fleet,
@@ -74,6 +74,8 @@ package struct StateReader: Sendable {
       artifactEvents: artifactEvents,
       inputs: simulated
     )
+    reader.tolerated = tolerated
+    return reader
   }
 
   /// The same reader without progress and notes.
