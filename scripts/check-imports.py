@@ -28,7 +28,7 @@ LINUX_ONLY: list[tuple[set[str], str, str]] = [
     (set(), r"(?<!Essentials\)\n)^(package )?import FoundationEssentials$", "#if canImport(FoundationEssentials)"),
     (set(), r"isDirectory: &", "PathKind"),
     ({"Platform"}, r"(?<![.\w])(popen|system)\(", "LocalCommand, or Command.shell in tests"),
-    ({"Subprocess"}, r"\bFilePath\(|\.fileDescriptor\((?!\s*ForSubprocess)", "ForSubprocess"),
+    ({"Subprocess"}, r"\bFilePath\(|\.fileDescriptor\((?!\s*SubprocessBridge)", "SubprocessBridge"),
     ({"FoundationEssentials", "Resources"}, r"(?<![.\w])Unit[.(]", "Resources.Unit"),
 ]
 
