@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Builds the static kubewright for Linux, and puts it into the current folder. With docker or podman:
+# Builds the static kubewright for Linux, and puts it into the current directory. With docker or podman:
 #
 #   docker build --file Containerfile --output . .
 FROM docker.io/library/swift:6.3-bookworm AS build

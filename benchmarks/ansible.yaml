@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# What `up` does on the hosts, written for Ansible: the same files, programs, images and units. The API's
+# What `up` does on the hosts, written for Ansible: the same files, binaries, images and units. The API's
 # objects are left out.
 - hosts: all
   gather_facts: false
@@ -7,14 +7,14 @@
     - name: User
       ansible.builtin.user: {name: etcd, system: true, create_home: false}
 
-    - name: Files and programs
+    - name: Files and binaries
       ansible.builtin.copy:
         src: "{{ tree }}/{{ inventory_hostname }}/"
         dest: /
         mode: preserve
       register: files
 
-    - name: Folders of etcd
+    - name: Directories of etcd
       ansible.builtin.file: {path: "{{ item }}", state: directory, owner: etcd, recurse: true}
       loop: [/etc/etcd, /var/lib/etcd]
 

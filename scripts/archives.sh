@@ -2,7 +2,7 @@
 # A part of lib.sh: packages from the archives of Debian and Ubuntu, and the etcd of tests and labs.
 # shellcheck shell=sh
 
-# download_packages DISTRIBUTION 'SUITE...' PACKAGE... prints a folder with the packages and all that they depend on,
+# download_packages DISTRIBUTION 'SUITE...' PACKAGE... prints a directory with the packages and all that they depend on,
 # as a flat repository for apt. apt checks the archive's signatures.
 download_packages() (
   set -e
@@ -38,13 +38,13 @@ download_packages() (
   printf '%s\n' "$folder"
 )
 
-# extract FOLDER PACKAGE PROGRAM TARGET writes a program of a package that download_packages has downloaded.
+# extract DIRECTORY PACKAGE BINARY TARGET extracts a binary from a package that download_packages has downloaded.
 extract() {
   dpkg-deb --fsys-tarfile "$1/$2"_*.deb | tar -xO --wildcards "*bin/$3" >"$4"
   chmod +x "$4"
 }
 
-# debian_etcd SUITE prints a folder with the programs of its etcd. Those of Debian 13 also run on Debian 12.
+# debian_etcd SUITE prints a directory with the binaries of its etcd. Those of Debian 13 also run on Debian 12.
 debian_etcd() (
   place=$KUBEWRIGHT_CACHE/releases/etcd-$1
   mkdir -p "${place%/*}"
@@ -58,7 +58,7 @@ debian_etcd() (
   printf '%s\n' "$place/usr/bin"
 )
 
-# etcd_programs prints a folder with etcd, etcdctl and etcdutl: the one that KUBEWRIGHT_ETCD names, or Debian 13's.
+# etcd_programs prints a directory with etcd, etcdctl and etcdutl: the one that KUBEWRIGHT_ETCD names, or Debian 13's.
 etcd_programs() {
   if [ -z "${KUBEWRIGHT_ETCD:-}" ]; then
     debian_etcd trixie
@@ -70,13 +70,13 @@ etcd_programs() {
   fi
 }
 
-# etcd_release prints the release of these programs, such as 3.5.16.
+# etcd_release prints the release of these binaries, such as 3.5.16.
 etcd_release() (
   programs=$(etcd_programs) || exit
   "$programs/etcd" --version | sed -n 's/^etcd Version: //p' | grep .
 )
 
-# with_etcd copies the output of `lab spec`, with that release, and with that folder as the first source.
+# with_etcd copies the output of `lab spec`, with that release, and with that directory as the first source.
 with_etcd() (
   programs=$(etcd_programs) && version=$(etcd_release) || exit
   FOLDER="{folder: \"$programs\"}, " awk -v version="$version" '

@@ -171,7 +171,7 @@ def numbers(release: str) -> list[int]:
 
 
 def files(part: Part, old: str, new: str) -> list[str]:
-    """Returns the names in publications.txt for the value `new`; a program's follow from those for `old`."""
+    """Returns the names in publications.txt for the value `new`; a binary's names derive from those for `old`."""
     if not part.home or part.charts:
         return [f"{part.home}/{chart}-{new}.tgz" for chart in part.charts] or [new]
     place = "https://get.helm.sh/helm-" if part.name == "helm" else f"https://github.com/{part.home}/releases/download/"
@@ -229,7 +229,7 @@ def bump(part: Part, old: str, sites: Sites) -> list[str]:
         return names
     facts = FACTS.read_text()
     steps = block(facts, part.fact)
-    # Mirrors and caches without internet access may have only a former program or chart.
+    # Mirrors and caches without internet access may have only an older binary or chart.
     words = new if image else f"{new} was {old}"
     raised = re.sub(rf"^(  \S+) {re.escape(old)}( was)?(?=\s)", rf"\1 {words}", steps, flags=re.MULTILINE)
     FACTS.write_text(facts.replace(steps, raised))

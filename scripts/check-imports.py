@@ -20,7 +20,7 @@ PURE = {
     "Values", "Catalog", "YAML", "Manifests", "Spec", "Facts", "EKSDiagnosis", "Resources", "Components", "Addons",
     "Planner", "Conversion", "Findings", "Releases", "Objects",
 }  # fmt: skip
-# PKI reads and writes the state folder, but the pure layers use only its values.
+# PKI reads and writes the state directory, but the pure layers use only its values.
 FOR_PURE = PURE | {"PKI", "Crypto", "CYaml", "FoundationEssentials", "Synchronization"}
 EFFECT = re.compile(r"\b(FileManager|PKIStore|print\(|Data\(contentsOf:|String\(contentsOf)")
 # Code that compiles only on Linux: the imports with which it fails on macOS, its pattern, and what to use instead.

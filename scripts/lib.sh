@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Shared by all scripts: the cache's folders, missing packages, and the build.
+# Shared by all scripts: the cache's directories, missing packages, and the build.
 # Functions that print a path return failures themselves, because bash ignores set -e inside $(...).
 # shellcheck shell=sh
 
@@ -16,7 +16,7 @@ say() {
 
 # alone COMMAND... runs COMMAND when no other script does the same kind of work: building or installing.
 alone() (
-  # macOS has no flock. SwiftPM locks its own folder.
+  # macOS has no flock. SwiftPM locks its own directory.
   command -v flock >/dev/null || { "$@"; exit; }
   mkdir -p "$KUBEWRIGHT_CACHE"
   case $1 in
@@ -70,7 +70,7 @@ install_ubuntu_keyring() {
 }
 
 # preset_kernel sets what nodes need of the kernel that all lab hosts share. Otherwise a host that stops being a
-# node would put the former values back for all others.
+# node would put the previous values back for all others.
 preset_kernel() {
   install_missing sysctl:procps
   sysctl -q -w vm.overcommit_memory=1 vm.panic_on_oom=0 kernel.panic=10 kernel.panic_on_oops=1 \
@@ -93,7 +93,7 @@ python_with() {
   export PATH
 }
 
-# write_cxx_module FOLDER: with it, clang parses C++'s standard headers once, not for each of BoringSSL's 500 files.
+# write_cxx_module DIRECTORY: with it, clang parses C++'s standard headers once, not for each of BoringSSL's 500 files.
 write_cxx_module() {
   mkdir -p "$1"
   # clang notices changed headers, but not that it now takes those of another GCC.
@@ -141,12 +141,12 @@ build_program() {
   printf '%s\n' "$KUBEWRIGHT_BUILD/debug/kubewright"
 }
 
-# build_release PRODUCT: a small program is worth more than some percent of speed.
+# build_release PRODUCT: a small binary is worth more than some percent of speed.
 build_release() {
   swift_build -c release -Xswiftc -Osize --scratch-path "$KUBEWRIGHT_RELEASE" --product "$1"
 }
 
-# conda_forge FOLDER PACKAGE... installs packages without what they depend on. An interruption leaves no FOLDER.
+# conda_forge DIRECTORY PACKAGE... installs packages without what they depend on. An interruption leaves no DIRECTORY.
 conda_forge() (
   place=$1
   shift
@@ -159,7 +159,7 @@ conda_forge() (
   mv "$place.part" "$place"
 )
 
-# release VERSION prints a folder with the programs of a real release, such as 1.34.3.
+# release VERSION prints a directory with the binaries of a real release, such as 1.34.3.
 release() {
   folder=$KUBEWRIGHT_CACHE/releases/$1
   conda_forge "$folder" "kubernetes-server=$1" "kubernetes-node=$1" "kubernetes-client=$1" || return
@@ -178,13 +178,13 @@ helm_program() {
   printf '%s\n' "$KUBEWRIGHT_CACHE/releases/helm-4.2.0/bin/helm"
 }
 
-# sops_programs prints a folder with sops and age.
+# sops_programs prints a directory with sops and age.
 sops_programs() {
   conda_forge "$KUBEWRIGHT_CACHE/releases/sops-3.13.1" go-sops=3.13.1 age=1.3.1 || return
   printf '%s\n' "$KUBEWRIGHT_CACHE/releases/sops-3.13.1/bin"
 }
 
-# reference_programs VERSION prints a folder with kubectl, the five server programs, etcd, Helm, sops and age.
+# reference_programs VERSION prints a directory with kubectl, the five server binaries, etcd, Helm, sops and age.
 reference_programs() (
   etcd=$(etcd_programs) && etcd_version=$(etcd_release) || exit
   links=$KUBEWRIGHT_CACHE/releases/reference-$1-etcd-$etcd_version
@@ -203,14 +203,14 @@ newest_release() {
     | sed -n 's/^ *"version": "\(1\.[0-9]*\.[0-9]*\)",\{0,1\}$/\1/p' | sort -V | tail -n 1
 }
 
-# network_plugins prints a folder with the CNI plugins.
+# network_plugins prints a directory with the CNI plugins.
 network_plugins() {
   conda_forge "$KUBEWRIGHT_CACHE/releases/plugins" cni-plugins || return
   printf '%s\n' "$KUBEWRIGHT_CACHE/releases/plugins/lib/cni"
 }
 
-# with_release VERSION copies the output of `lab spec`, with the folders of `etcd_programs`, `release` and
-# `network_plugins` in place of the published programs.
+# with_release VERSION copies the output of `lab spec`, with the directories of `etcd_programs`, `release` and
+# `network_plugins` in place of the published binaries.
 with_release() (
   programs=$(release "$1") && plugins=$(network_plugins) || exit
   FOLDERS="{folder: \"$programs\"}, {folder: \"$plugins\"}" awk '
@@ -229,7 +229,7 @@ need_swift() {
 }
 
 # serve_releases PORT VERSION... serves real releases on 127.0.0.1. It sets $sources for a spec and $server, its
-# process ID. conda-forge has the programs; without micromamba, they come from the projects' own site.
+# process ID. conda-forge has the binaries; without micromamba, they come from the projects' own site.
 # shellcheck disable=SC2034 # read by the scripts that call it
 serve_releases() {
   sources='' server=''
@@ -254,7 +254,7 @@ serve_releases() {
   sources="{mirror: \"http://127.0.0.1:$port\"}, {folder: $plugins}, "
 }
 
-# install_static_libraries: the tools and archives that a program without libraries is linked from.
+# install_static_libraries: the tools and archives that a static binary is linked from.
 install_static_libraries() {
   set -- objcopy:binutils
   for library in libc.a:libc6-dev libstdc++.a:g++ libz.a:zlib1g-dev; do
@@ -267,8 +267,8 @@ install_static_libraries() {
   install_missing "$@"
 }
 
-# link_statically FILE [FOLDER]: links what swift built in FOLDER once more, as a program that needs no library. Without
-# FOLDER, it takes what build_program built.
+# link_statically FILE [DIRECTORY]: links what swift built in DIRECTORY once more, as a static binary. Without
+# DIRECTORY, it takes what build_program built.
 link_statically() {
   install_static_libraries
   # An interrupted run may have left it.

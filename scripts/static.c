@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-// What a static program has instead of two functions of libgcc.
+// Replaces two functions of libgcc in the static binary.
 //
 // libgcc sorts the unwind tables that are registered here before it unwinds a stack for the first time.
-// That takes 100 ms, and the main thread of every Swift program unwinds its stack when it hands over to
+// That takes 100 ms, and the main thread of every Swift process unwinds its stack when it hands over to
 // the other threads. Without registered tables, libgcc finds the one that the linker has sorted.
 void __wrap___register_frame_info(const void *table, void *object) {
   (void)table;
@@ -15,8 +15,8 @@ void *__wrap___deregister_frame_info(const void *table) {
   return 0;
 }
 
-// A static program has no symbols to search, so swift-subprocess would find neither of these functions.
-// It would then start each program with fork(), which copies the page tables of this one.
+// A static binary has no symbols to search, so swift-subprocess would find neither of these functions.
+// It would then start each subprocess with fork(), which copies the parent's page tables.
 int posix_spawn_file_actions_addclosefrom_np(void *actions, int from);
 int posix_spawn_file_actions_addfchdir_np(void *actions, int folder);
 

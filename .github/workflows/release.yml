@@ -44,7 +44,7 @@ jobs:
     if: github.event_name == 'push'
     uses: ./.github/workflows/macos-packages.yml
 
-  # The scenarios' hosts are amd64 and i386, so the program for arm64 gets only the test of its packages.
+  # The scenarios' hosts are amd64 and i386, so the binary for arm64 gets only the test of its packages.
   scenarios:
     needs: packages
     runs-on: ubuntu-24.04
@@ -58,7 +58,7 @@ jobs:
         with:
           name: packages-ubuntu-24.04
           path: packages
-      - name: Run the core scenarios with the packaged program
+      - name: Run the core scenarios with the packaged binary
         run: |
           name=kubewright-${GITHUB_REF_NAME#v}-linux-amd64
           tar -xzf "packages/$name.tar.gz" -C packages

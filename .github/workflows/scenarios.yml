@@ -19,7 +19,7 @@ jobs:
       - id: list
         run: echo "names=$(scripts/end-to-end --list | jq -cRn '[inputs]')" >>"$GITHUB_OUTPUT"
 
-  # The gate tests the debug build, which hides faults of the optimizer.
+  # CI tests the debug build, which hides optimizer bugs.
   build:
     runs-on: ubuntu-24.04
     container: swift:6.3-bookworm
@@ -42,7 +42,7 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
-        # former-version builds the program of an earlier commit.
+        # former-version builds the binary of an earlier commit.
         with: {fetch-depth: 0}
       - uses: ./.github/actions/swift
       - uses: ./.github/actions/lab
@@ -55,7 +55,7 @@ jobs:
           "KUBEWRIGHT_MAY_SKIP=$MAY_SKIP" scripts/end-to-end "$NAME"
         env:
           NAME: ${{ matrix.name }}
-          # These need programs or charts that the caller provides, or cgroup v1. Any other skip fails.
+          # These need binaries or charts that the caller provides, or cgroup v1. Any other skip fails.
           MAY_SKIP: crio network wireguard old-tools centos-on-eks/pods ingress/charts ingress/load-balancer ingress/policy
 
   static:

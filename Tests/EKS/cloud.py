@@ -300,7 +300,7 @@ def main():
     parser.add_argument("--listen", required=True, help="address")
     parser.add_argument("--port", type=int, default=4566, help="of plain HTTP")
     parser.add_argument("--tls", metavar="CERT:KEY", help="listen on port 443 as well")
-    parser.add_argument("--state", required=True, help="folder for instances.json, keys/ and faults/")
+    parser.add_argument("--state", required=True, help="directory for instances.json, keys/ and faults/")
     parser.add_argument("--cluster", required=True)
     parser.add_argument("--endpoint", required=True, help="of the control plane: https://…")
     parser.add_argument("--ca-file", required=True, help="the control plane's authority")

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Switches for what can go wrong: one file each in a folder, read at every request.
+"""Fault switches: one file each in a directory, read at every request.
 
 A switch is on while its file exists; what the file holds is its value. NAME@ADDRESS is for the client of
 that address alone. Seconds count from the first request that meets the switch: however long a busy

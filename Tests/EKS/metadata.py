@@ -80,7 +80,7 @@ class Handler(BaseHTTPRequestHandler):
             return self.reply(400)
         token = secrets.token_urlsafe(40)
         self.server.tokens[token] = (self.client_address[0], time.time() + int(seconds))
-        # For this answer alone: the connection may go on.
+        # For this response only: the connection may be reused.
         before = self.connection.getsockopt(socket.IPPROTO_IP, socket.IP_TTL)
         self.connection.setsockopt(socket.IPPROTO_IP, socket.IP_TTL, limit)
         self.reply(200, token, X_Aws_Ec2_Metadata_Token_Ttl_Seconds=seconds)
@@ -150,7 +150,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__, formatter_class=argparse.RawDescriptionHelpFormatter)
     parser.add_argument("--listen", default="169.254.169.254")
     parser.add_argument("--port", type=int, default=80)
-    parser.add_argument("--state", required=True, help="the folder that cloud.py writes to")
+    parser.add_argument("--state", required=True, help="the directory that cloud.py writes to")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))
     server = Server((options.listen, options.port), options.state)

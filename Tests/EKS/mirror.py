@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Serves a folder over HTTPS: a mirror of programs."""
+"""Serves a directory over HTTPS: a mirror of binaries."""
 
 import argparse
 import functools

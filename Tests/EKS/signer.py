@@ -224,7 +224,7 @@ def main():
     parser = argparse.ArgumentParser(description=__doc__)
     parser.add_argument("--kubeconfig", required=True, help="of an administrator, with a client certificate")
     parser.add_argument("--ca", required=True, metavar="CERT:KEY", help="the cluster's authority")
-    parser.add_argument("--state", required=True, help="the folder that cloud.py writes to")
+    parser.add_argument("--state", required=True, help="the directory that cloud.py writes to")
     parser.add_argument("--pause", type=float, default=0.5, help="seconds between rounds")
     options = parser.parse_args()
     signal.signal(signal.SIGTERM, lambda *_: sys.exit(0))

@@ -16,7 +16,7 @@ services='sts eks ec2 iam rolesanywhere ssm'
 state=$work/eks
 servers=
 
-# KEEP_LOGS=FOLDER: what the servers said, and the answers, stay there.
+# KEEP_LOGS=DIRECTORY: keeps the servers' logs and responses there.
 keep_logs() {
   [ -z "${KEEP_LOGS:-}" ] || cp -r "$work" "$KEEP_LOGS"
 }
@@ -140,7 +140,7 @@ cloud_up() {
     --service-cidr "$service_network" --ca-file "$ca.crt" --anchor "$state/anchor.crt" \
     --version "$(echo "${kubernetes#v}" | cut -d . -f 1,2)" --subnet "$network.0/24" --domain "${domain:-}" \
     --instance-type "${instance_type:-m5.large}" "$@"
-  # In the lab's own network alone: this computer's 169.254.169.254, if it has one, stays as it is.
+  # In the lab's own network alone: this machine's 169.254.169.254, if it has one, stays as it is.
   lab=$(fabric)
   ip -n "$lab" address replace 169.254.169.254/32 dev management
   ip -n "$lab" route replace "${operator%.*}.0/24" dev management src 169.254.169.254

@@ -33,8 +33,8 @@ END
 END
 }
 
-# hybrid_spec HOST ADDRESS: the host as a hybrid node. Its certificate is in the folder certificates beside the spec, and
-# aws_signing_helper in the folder programs.
+# hybrid_spec HOST ADDRESS: the host as a hybrid node. Its certificate is in certificates/ beside the spec, and
+# aws_signing_helper in programs/.
 hybrid_spec() {
   arn=arn:aws:rolesanywhere:$region:123456789012
   hybrid="trustAnchorARN: \"$arn:trust-anchor/1\", profileARN: \"$arn:profile/2\",
@@ -54,18 +54,18 @@ END
       "aws_session_token = \(.SessionToken)"' | put "$1" /root/.aws/credentials 600
 }
 
-# signing_helper FILE builds the program that stands for aws_signing_helper.
+# signing_helper FILE builds a fake aws_signing_helper.
 signing_helper() {
   GO111MODULE=off GOFLAGS='' CGO_ENABLED=0 go build -o "$1" "$eks/signing-helper.go"
 }
 
-# node_programs FOLDER builds the programs that stand for aws-iam-authenticator and ecr-credential-provider.
+# node_programs DIRECTORY builds fakes of aws-iam-authenticator and ecr-credential-provider.
 node_programs() {
   GO111MODULE=off GOFLAGS='' CGO_ENABLED=0 go build -o "$1/aws-iam-authenticator" "$eks/node-programs.go"
   ln "$1/aws-iam-authenticator" "$1/ecr-credential-provider"
 }
 
-# authenticator HOST: a program of the user's own that gets tokens.
+# authenticator HOST: a user-supplied command that gets tokens.
 authenticator() {
   put "$1" /usr/local/bin/eks-token 755 <<'END'
 #!/bin/sh
@@ -108,8 +108,8 @@ gone() {
   kubectl delete node "$1" --ignore-not-found
 }
 
-# mirror: serves programs as the projects' places do, over HTTPS; $mirror is its URL. What is published under a URL never
-# changes, so other programs have another URL.
+# mirror: serves binaries as the download sites do, over HTTPS; $mirror is its URL. What is published under a URL never
+# changes, so other binaries have another URL.
 mirror() {
   edition=$(cd "$programs" && cat kubelet bridge host-local loopback portmap pause.tar busybox.tar | sha256sum | cut -c 1-12)
   site=$work/site/$edition

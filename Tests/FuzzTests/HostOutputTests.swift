@@ -14,7 +14,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A host's output must not crash the operator's program or control its terminal.
+/// A host's output must not crash Kubewright or control the operator's terminal.
 @Suite(.slow) struct HostOutputTests {
   @Test("a probe gives printable facts that can be stored, or an error")
   func probe() async throws {

@@ -1,8 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-# Collects the programs and packages that the stand-in internet serves. Source it after scripts/lib.sh.
+# Collects the binaries and packages that the fake internet serves. Source it after scripts/lib.sh.
 # shellcheck shell=sh
 
-# containerd_programs FOLDER fills a new folder with containerd 2 and runc. Those of Ubuntu 22.04 also run on Debian 12.
+# containerd_programs DIRECTORY fills a new directory with containerd 2 and runc. Those of Ubuntu 22.04 also run on
+# Debian 12.
 containerd_programs() (
   set -e
   install_ubuntu_keyring >&2
@@ -12,8 +13,8 @@ containerd_programs() (
   dpkg-deb --fsys-tarfile "$packages"/runc_*.deb | tar -x -C "$1" --strip-components 3 ./usr/sbin/runc
 )
 
-# collect_programs FOLDER VERSION... fills a new folder for clusters of these Kubernetes releases that have no add-ons,
-# on hosts that have their packages.
+# collect_programs DIRECTORY VERSION... fills a new directory for clusters of these Kubernetes releases that have no
+# add-ons, on hosts that have their packages.
 collect_programs() (
   set -e
   content=$1
@@ -34,7 +35,7 @@ collect_programs() (
   extract "$packages" busybox-static busybox "$content/images/busybox"
 )
 
-# collect_content FOLDER VERSION... also collects CoreDNS, Helm, an old BusyBox, containerd and Ubuntu's packages.
+# collect_content DIRECTORY VERSION... also collects CoreDNS, Helm, an old BusyBox, containerd and Ubuntu's packages.
 collect_content() (
   set -e
   collect_programs "$@"

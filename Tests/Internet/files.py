@@ -24,7 +24,7 @@ SIGNED = (
     b"-----BEGIN PGP SIGNED MESSAGE-----\nHash: SHA512\n\n%s"
     b"-----BEGIN PGP SIGNATURE-----\n\nbm9uZQ==\n-----END PGP SIGNATURE-----\n"
 )
-PLACEHOLDER = b'#!/bin/sh\necho "$0 is published, but the stand-in internet has no build of it" >&2\nexit 1\n'
+PLACEHOLDER = b'#!/bin/sh\necho "$0 is published, but the fake internet has no build of it" >&2\nexit 1\n'
 
 
 @functools.cache
@@ -117,7 +117,7 @@ class Sites:
         return file if architecture == "amd64" and file.exists() else None
 
     def aws_program(self, architecture: str, name: str) -> Body:
-        """A scenario may add its stand-in to the content while the server runs."""
+        """A scenario may add a fake binary to the content while the server runs."""
         return lambda: read(self.build(architecture, f"aws/{name}"))
 
     def kubernetes(self, version: str) -> Entries:

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Starts a stand-in internet in the network namespace of a lab: see README.md beside this file. Source it after
+# Starts a fake internet in the network namespace of a lab: see README.md beside this file. Source it after
 # checks.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
@@ -37,7 +37,7 @@ install_internet_tools() {
 }
 
 # internet_up NETWORK VERSION... serves at NETWORK.2, in the running lab whose management network is NETWORK.0/24, with
-# the programs of these Kubernetes releases.
+# the binaries of these Kubernetes releases.
 internet_up() {
   install_internet_tools
   mkdir -m 0700 "$internet"
@@ -48,7 +48,7 @@ internet_up() {
 # serve_internet NETWORK serves what is in $internet/content. It can run again for another lab.
 serve_internet() {
   internet_address=$1.2
-  # The lab's interface on this computer has the name of its namespace.
+  # The lab's interface on this machine has the name of its namespace.
   namespace=$(ip -o address show to "$1.1" | awk '{ print $2 }')
   mkdir -p "$internet/faults"
   make_site_certificates 2>"$internet/openssl.log"
@@ -112,7 +112,7 @@ was_asked() {
   grep -E -m 3 -- "$1" "$internet/requests.log"
 }
 
-# stand_in_digests prints the key of `artifacts` with which Kubewright accepts the stand-in's builds.
+# stand_in_digests prints the key of `artifacts` with which Kubewright accepts the fake internet's builds.
 stand_in_digests() {
   echo "digests: {$(printf '%s: source, ' etcd cni-plugins containerd runc aws-iam-authenticator \
     ecr-credential-provider kube-router crictl flannel-cni-plugin)helm: source}"

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Answers as the download sites and registries do, and as a proxy. Usage: server.py FOLDER ADDRESS REGISTRY"""
+"""Answers as the download sites and registries do, and as a proxy. Usage: server.py DIRECTORY ADDRESS REGISTRY"""
 
 import base64
 import hashlib

@@ -37,7 +37,7 @@ enum RecordedEffect: Hashable {
 
 /// What the user expects of a run, from the plans that they were asked about or have saved.
 ///
-/// It must not use the program's own agreement, which it checks.
+/// It must not use Kubewright's own agreement, which it checks.
 struct Expectation {
   let command: Command
   private let pods: PodsDuringUpgrade

@@ -3,7 +3,7 @@
 import Resources
 import Values
 
-/// A resource on a simulated disk, with all that programs and scripts read from it.
+/// A resource on a simulated disk, with all that binaries and scripts read from it.
 final class InstalledResource: Sendable, Equatable {
   static let encryption = "/etc/kubernetes/encryption-config.yaml"
 

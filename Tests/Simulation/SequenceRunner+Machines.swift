@@ -15,7 +15,7 @@ package enum MachineEvent: Sendable, Equatable {
   case clone(String, onto: String)
   /// The machine belongs to another cluster with the same name.
   case disown(String)
-  /// Hosts and record are those of a program that knew no identities.
+  /// The hosts and the record come from a version without machine identities.
   case forgetIdentities
   /// `reset --host`, with a spec in which that host has the address of this machine.
   case reset(String, at: String)

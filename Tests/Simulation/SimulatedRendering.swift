@@ -44,7 +44,7 @@ enum SimulatedRendering {
       }
   }
 
-  /// A file stands in for the lines in /etc/hosts, on the hosts that get some.
+  /// A file represents the lines in /etc/hosts, on the hosts that get some.
   private static func names(_ context: HostContext) -> [StagedResource] {
     let text = EtcdServers.hostLines(context).map { "\($0)\n" }.joined()
     guard context.scope == .everything, !text.isEmpty else { return [] }

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What a unit file says of the program that it starts.
+/// What a unit file says of the binary that it starts.
 struct SimulatedUnit: Equatable {
   /// The values of its flags, without dashes.
   private(set) var flags: [String: String] = [:]
-  /// Whether a command must succeed before the program starts.
+  /// Whether a command must succeed before the binary starts.
   private(set) var isGuarded = false
   /// The version for which the file was written, which is its last word.
   private(set) var version = ""

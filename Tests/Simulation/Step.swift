@@ -52,7 +52,7 @@ package enum Step: Sendable, Equatable, CustomStringConvertible {
   case upWithBrokenKubelet
   /// Somebody else runs `up` with the same spec and without the state directory.
   case upByStranger
-  /// The spec has a mistake for this run, which would harm the node on this host.
+  /// The spec has a mistake for this run, which would break the node on this host.
   case upWith(UnsafeEdit, String)
 
   /// Runs another command; the operator may be killed after some changes of hosts.

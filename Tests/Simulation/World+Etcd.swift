@@ -119,7 +119,7 @@ extension World {
     }
   }
 
-  /// Starts a member as etcd does: with its data, as a founder, or as a new member of the others.
+  /// Starts a member as etcd does: with its data, as an initial member, or by joining the others.
   func startEtcd(on name: String) -> Bool {
     guard let host = hosts[name] else { return false }
     if let data = host.disk.member {
@@ -153,7 +153,7 @@ extension World {
     {
       return join(cluster, member, initial: initial, isNew: isNew, on: name)
     }
-    // Its peers tell a founder that it was a member already.
+    // An initial member learns from its peers that it has already been bootstrapped.
     let isKnown = etcds.indices.contains { index in
       etcds[index].id == new.id && etcds[index].members.contains { isAlive($0, of: index) }
     }

@@ -26,7 +26,7 @@ extension World {
     violate(.minorsInOrder, "from 1.\(newest) to 1.\(new) on \(name)")
   }
 
-  /// Returns what a host prints about its programs and their settings while the API is down.
+  /// Returns what a host prints about its binaries and their settings while the API is down.
   func installation(on host: SimulatedHost) -> String {
     [
       version(of: "kube-apiserver", on: host).map { "Kubernetes \($0)" },

@@ -90,7 +90,8 @@ import Testing
     ),
   ]
 
-  /// Not for several founders: one that has missed the start of the others must join them instead.
+  /// Not for several initial members: one that has missed the start of the others must join them
+  /// instead.
   @Test(
     arguments: [Case("a new cluster with one member", one.dropLast())]
       + cases.dropFirst().filter { $0.operation == .up }

@@ -19,7 +19,7 @@ import Testing
     #expect(result.violations.isEmpty, "\(result.violations) \(steps) \(result.log)")
   }
 
-  /// What happens after the loss, a part of the refusal, and the way out.
+  /// The steps after the loss, a part of the error message, and the workaround.
   private static let refusals: [([Step], String, [Step])] = [
     ([.up], "`kubewright state recover`", []),
     ([.minor(31), recover], "does not match this spec", [.minor(30)]),

@@ -3,9 +3,9 @@
 import Platform
 import Subprocess
 
-/// Programs of this machine, run to their end.
+/// Runs local commands to completion.
 package enum Command {
-  /// What a program said, and how it ended.
+  /// The output and exit status of a command.
   package struct Result: Sendable {
     /// The exit code; 128 and the signal's number for what a signal ended.
     package let exitCode: Int32
@@ -13,7 +13,7 @@ package enum Command {
     package let error: String
   }
 
-  /// A program that a test needs and this machine lacks: scripts/test installs what tests need.
+  /// A command that a test needs and this machine lacks: scripts/test installs what tests need.
   package struct Missing: Error {
     package let binary: String
   }
@@ -44,7 +44,7 @@ package enum Command {
     return Result(exitCode: code, output: result.standardOutput, error: result.standardError)
   }
 
-  /// Where a program is: in $PATH, or in the directories of administrators' programs.
+  /// Finds a command in $PATH or in the sbin directories.
   /// - Throws: `Missing`.
   package static func path(of binary: String) throws -> String {
     if binary.hasPrefix("/") { return binary }

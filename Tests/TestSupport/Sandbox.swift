@@ -9,14 +9,14 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A shell with the programs that it finds.
+/// A shell with the commands that it finds.
 package enum Userland: String, CaseIterable {
   case dash
   case bash
   case busybox
 
-  /// Those that take programs from PATH; Debian's busybox takes its own first, whatever stands in
-  /// for them.
+  /// The shells that take commands from PATH; Debian's busybox prefers its own applets to any
+  /// fake.
   package static let wrappable: [Userland] = [.dash, .bash]
 
   package var shell: [String] {
@@ -31,10 +31,10 @@ package enum Userland: String, CaseIterable {
   package var path: String { self == .busybox ? "/busybox" : "/usr/sbin:/usr/bin" }
 }
 
-/// A root file system of its own, in which programs run in namespaces of their own: what a program
+/// A root file system of its own, in which scripts run in namespaces of their own: what a script
 /// does to "the host" happens there.
 ///
-/// systemctl and journalctl are stand-ins that keep their state in /stub. A directory `local` of the
+/// systemctl and journalctl are fakes that keep their state in /stub. A directory `local` of the
 /// sandbox stands for /usr/local, and one called `settings` for /proc/sys.
 package struct Sandbox {
   let scratch: Scratch
@@ -113,7 +113,7 @@ package struct Sandbox {
     FileManager.default.fileExists(atPath: root + path)
   }
 
-  /// Everything that a program may touch: types, modes, owners, names, targets, contents.
+  /// Everything that a script may touch: types, modes, owners, names, targets, contents.
   package func snapshot() async throws -> String {
     let look = """
       cd "$1"
@@ -144,7 +144,7 @@ package struct Sandbox {
     )
   }
 
-  /// The program that would do it, with what it needs in the cache.
+  /// The script that would do it, with what it needs in the cache.
   package func script(for desired: [Resource], _ changes: [Change]) throws -> String {
     for case .binary(let binary) in desired where changes.contains(where: { $0.id == binary.id }) {
       let path = HostScript.cachePath(binary.digest)
@@ -307,7 +307,7 @@ package struct Sandbox {
     """
 }
 
-/// A program that ended otherwise than the test wants.
+/// A script that did not end as the test expects.
 package struct Unexpected: Error, CustomStringConvertible {
   package let description: String
 

@@ -43,7 +43,7 @@ package final class Scratch: Sendable {
 
   /// Waits until nobody has `file` open to write: until then it cannot be run ("Text file busy").
   ///
-  /// A process that another test forks at this moment holds what is open here until it runs its own program.
+  /// A process that another test forks at this moment holds what is open here until it calls exec.
   private static func awaitWriters(of file: String) {
     // Linux's <fcntl.h>; a read lease is only given where nobody writes.
     let setLease: Int32 = 1024
@@ -67,7 +67,7 @@ package final class Scratch: Sendable {
   package func remove() {
     let mounts = (try? Data(contentsOf: URL(filePath: "/proc/self/mounts"))) ?? Data()
     guard !String(decoding: mounts, as: UTF8.self).contains(" \(path)/") else { return }
-    // A program on its way out may take its own files from under us: then once more.
+    // An exiting process may remove its own files at the same time, so try again.
     for _ in 0..<5 where access(path, F_OK) == 0 {
       try? FileManager.default.removeItem(atPath: path)
     }

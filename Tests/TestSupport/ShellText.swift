@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// What is wrong with a program for hosts before any shell reads it.
+/// Finds mistakes in a host script without running a shell.
 package enum ShellText {
   /// What shellcheck says of it, and what it would be to bash 4.2, which CentOS 7 and EOS have.
   package static func complaints(about script: String) async throws -> [String] {

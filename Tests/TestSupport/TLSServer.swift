@@ -22,7 +22,7 @@ package struct TLSServer: Sendable {
   /// Runs `body` while the server runs.
   ///
   /// `certificates` is sh that makes further ones with `ca NAME` and `leaf NAME SUBJECT EXTENSIONS`,
-  /// `script` a Python program for other answers, which prints its port as its first line.
+  /// `script` a Python script for other answers, which prints its port as its first line.
   package static func with(
     certificates more: String = "",
     script server: String = Self.script,
@@ -100,7 +100,7 @@ package struct TLSServer: Sendable {
 }
 
 extension TLSServer {
-  /// The end of a program: serves its class `Handler`, and prints the port.
+  /// The end of a script: serves its class `Handler`, and prints the port.
   ///
   /// With `asksClients` nobody enters without a certificate.
   package static func serving(asksClients: Bool = false) -> String {

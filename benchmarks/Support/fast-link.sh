@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs Kubewright on this computer, which has the programs and uploads them to the hosts.
+# Runs Kubewright on this machine, which has the binaries and uploads them to the hosts.
 # shellcheck shell=bash disable=SC2154,SC2034 # it shares variables with the script that sources it
 
 . benchmarks/Support/lab.sh
@@ -9,13 +9,14 @@ spec=$work/cluster.yaml
 hosts=$work/.kubewright/lab/$lab/hosts
 servers=$network.11 pki=$work/.kubewright/$lab/pki
 
-# The lab's folder has only the image of CoreDNS, which kubeadm's hosts do not get either.
+# The lab's directory has only the image of CoreDNS, which kubeadm's hosts do not get either.
 write_spec() {
   "$kubewright" lab spec -f "$topology" --kubernetes "v$version" | with_release "$version" \
     | sed '/^  addons:/d; s/^spec:/&\n  addons: {dns: {type: none}}/; s|, {folder: "[^"]*/lab"}||' >"$spec"
 }
 
-# new_cache SPEC gives `up` a cache with only the programs and their digests. So it packs its uploads, as a first run does.
+# new_cache SPEC gives `up` a cache with only the binaries and their digests. So it packs its uploads, as a first run
+# does.
 new_cache() {
   [ -d "$work/cache" ] || preparing "getting the images of pause and BusyBox" "$kubewright" plan -f "$1"
   rm -rf "$work/cache" "${pki%/pki}"

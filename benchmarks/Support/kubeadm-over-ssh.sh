@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Installs and upgrades with kubeadm from the laptop. Hosts download its programs, and its images as compressed archives.
+# Installs and upgrades with kubeadm from the laptop. Hosts download its binaries, and its images as compressed
+# archives.
 # shellcheck shell=bash disable=SC2154,SC2034 # it shares variables with the script that sources it
 
 . benchmarks/Support/kubeadm.sh

@@ -59,10 +59,10 @@ spent() {
   done | awk '{sum += $1} END {printf "%.3f", sum / 1e9}'
 }
 
-# busy prints the CPU seconds that this computer has used.
+# busy prints the CPU seconds that this machine has used.
 busy() { awk -v ticks="$(getconf CLK_TCK)" '$1 == "cpu" { printf "%.2f", ($2 + $3 + $4 + $7 + $8) / ticks }' /proc/stat; }
 
-# timed COMMAND... sets $took, and $cpu to the CPU time of this computer.
+# timed COMMAND... sets $took, and $cpu to the CPU time of this machine.
 timed() {
   # Otherwise the command would wait for the writes of its preparation.
   sync

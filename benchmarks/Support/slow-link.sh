@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs Kubewright on a laptop behind a slow link. The other hosts reach the stand-in internet at full speed.
+# Runs Kubewright on a laptop behind a slow link. The other hosts reach the fake internet at full speed.
 # shellcheck shell=bash disable=SC2154,SC2034 # it shares variables with the script that sources it
 
 . benchmarks/Support/lab.sh
@@ -35,7 +35,7 @@ shape() {
     ip -n "$namespace" link set dev far master management up
     ip -n "$namespace" link set dev near master home up
     # m0 is the port of the topology's first host, the laptop.
-    # This computer stays on the laptop's side, so that starting a command there costs no round trip.
+    # This machine stays on the laptop's side, so that starting a command there costs no round trip.
     for port in m0 operator; do ip -n "$namespace" link set dev $port master home; done
     ip -n "$namespace" link set dev home up
   fi
@@ -46,7 +46,7 @@ shape() {
   within 20 on laptop ping -c 1 -W 1 "$network.11" >/dev/null
 }
 
-# The stand-in packs and hashes a file when it is first asked. Real sites have done that before.
+# The fake internet packs and hashes a file on the first request. Real sites do that in advance.
 warm_sites() {
   local folder urls=(
     "github.com/etcd-io/etcd/releases/download/v$(etcd_release)/SHA256SUMS"
@@ -75,7 +75,7 @@ set_up_laptop() {
 new_hosts() {
   clean_up
   start_hosts "$1" "name: laptop, address: $network.9"
-  say "starting the stand-in internet"
+  say "starting the fake internet"
   serve_internet "$network"
   quietly set_up_laptop
 }

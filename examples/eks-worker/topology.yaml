@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A stand-in for the control plane of an EKS cluster, and two hosts that join it as workers. The
+# A fake EKS control plane, and two hosts that join it as workers. The
 # workers have the packages to run pods in emulated virtual machines.
 apiVersion: kubewright/v1alpha1
 kind: Topology

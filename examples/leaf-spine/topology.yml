@@ -23,7 +23,7 @@ kubewright:
       node: {profile: eos, runtime: {engine: docker}}
     veos-b: {node: {roles: [etcd, control-plane, worker], labels: {tier: border}}}
     "veos-l*": {node: {labels: {tier: leaf}}}
-    # This host has the kubewright binary, this folder and the cache.
+    # This host has the kubewright binary, this directory and the cache.
     host-c1: {operator: true}
   cluster:
     network: {podCIDR: 10.16.0.0/16, serviceCIDR: 10.10.0.0/22, cni: {type: vxlan}}

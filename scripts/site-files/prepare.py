@@ -1,7 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Adapts the copy of docs/ in FOLDER to the site, and writes the navigation.
+"""Adapts the copy of docs/ in DIRECTORY to the site, and writes the navigation.
 
-Usage: python3 prepare.py FOLDER REPOSITORY COMMIT
+Usage: python3 prepare.py DIRECTORY REPOSITORY COMMIT
 If REPOSITORY is empty, links that leave docs/ lead nowhere.
 """
 
@@ -48,7 +48,7 @@ def with_separate_lists(text: str) -> str:
 
 
 def prepare(folder: Path, repository: str, commit: str) -> None:
-    # GitHub redirects from blob/ to tree/ for a folder.
+    # GitHub redirects from blob/ to tree/ for a directory.
     root = f"{repository}/blob/{commit}" if repository else ""
     index = (folder / "docs/README.md").read_text()
     listed = {"README.md"} | UNLISTED | {page for _, page in PAGE_LINK.findall(index)}

@@ -12,7 +12,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-@Suite("Files, locks and commands of this computer") struct PlatformTests {
+@Suite("Files, locks and commands of this machine") struct PlatformTests {
   private let scratch: Scratch
 
   init() throws {

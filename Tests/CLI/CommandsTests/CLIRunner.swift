@@ -11,7 +11,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Runs the built program in a directory of its own.
+/// Runs the built binary in a directory of its own.
 struct CLIRunner {
   let directory: Scratch
 
@@ -25,7 +25,8 @@ struct CLIRunner {
     let errors: String
   }
 
-  /// The program is beside the test bundle, which is a directory on macOS and an executable on Linux.
+  /// The binary is beside the test bundle, which is a directory on macOS and an executable on
+  /// Linux.
   static var path: String {
     let own = (try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")) ?? ""
     let argument = CommandLine.arguments.first { $0.contains(".xctest") } ?? own

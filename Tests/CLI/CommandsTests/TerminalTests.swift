@@ -8,7 +8,7 @@ import Testing
 
 /// Streams, signals and the status line.
 @Suite struct TerminalTests {
-  /// Runs a script in an empty directory, with the program as `$0`.
+  /// Runs a script in an empty directory, with the binary as `$0`.
   private func shell(_ script: String) async throws -> LocalCommand.Outcome {
     let directory = try Scratch()
     defer { withExtendedLifetime(directory) {} }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The Python programs with which `BotocoreTests` runs botocore.
+/// The Python scripts with which `BotocoreTests` runs botocore.
 enum BotocoreReference {
   /// STS, IAM Identity Center, a container agent and instance metadata.
   ///
@@ -88,7 +88,7 @@ enum BotocoreReference {
               print("none")
       """
 
-  /// Stands in for `aws configure export-credentials`, which version 1 of the CLI lacks.
+  /// Fakes `aws configure export-credentials`, which version 1 of the CLI lacks.
   static let export =
     resolve + """
       import argparse

@@ -73,7 +73,7 @@ import Values
     #expect(try InstanceTypeTable(parsing: table.text, file: "t") == table)
   }
 
-  @Test("the script and the program write the same table")
+  @Test("the script and the binary write the same table")
   func script() async throws {
     let scratch = try Scratch()
     let answer = try scratch.write(

@@ -201,7 +201,7 @@ import Foundation
   }
 
   @Test(arguments: [
-    // Program headers that are incomplete, far away, at a negative offset, or without a size.
+    // ELF program headers that are incomplete, far away, at a negative offset, or without a size.
     Array(binary("", isDynamic: true).prefix(63)),
     Array(binary("", isDynamic: true).prefix(150)),
     binary("", isDynamic: true).enumerated().map { $0 == 36 ? 1 : $1 },

@@ -12,7 +12,7 @@ import Values
     "coredns/coredns/releases/download/v1.8.4/coredns_1.8.4_linux_\(architecture).tgz"
   }
 
-  /// Prints the architecture, the user and the program's permitted capabilities.
+  /// Prints the architecture, the user and the binary's permitted capabilities.
   private static let reader = """
     import json, struct, sys, tarfile
     archive = tarfile.open(sys.argv[1])

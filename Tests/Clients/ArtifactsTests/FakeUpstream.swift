@@ -199,7 +199,7 @@ func binary(
   return bytes + Array(content.utf8)
 }
 
-/// A request for these artifacts of v1.20.2 only, which accepts stand-ins.
+/// A request for these artifacts of v1.20.2 only, which accepts fakes.
 func request(
   _ needed: ArtifactName...,
   version: KubernetesVersion = KubernetesVersion(1, 20, 2),

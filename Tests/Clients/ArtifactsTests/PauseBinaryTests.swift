@@ -8,7 +8,7 @@ import Values
 @testable import Artifacts
 
 @Suite(.needsLinux, .needsPackages) struct PauseBinaryTests {
-  /// Runs the program as the parent of a process that it has not started, as in a pod.
+  /// Runs the binary as the parent of a process that it has not started, as in a pod.
   private static let script = """
     ended() { case $(cat "/proc/$1/stat" 2>/dev/null) in *') Z '* | '') ;; *) return 1 ;; esac; }
     sh -c 'sleep 600 >/dev/null 2>&1 & echo $! >"$0.child"; exec "$0"' "$1" &

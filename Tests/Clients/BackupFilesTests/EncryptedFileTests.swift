@@ -99,7 +99,7 @@ import Foundation
     #expect(try Data(contentsOf: URL(filePath: "\(scratch.path)/out")) == Data([2]))
   }
 
-  /// The program that people use without Kubewright reads the passphrase from a terminal only.
+  /// The tool that people use without Kubewright reads the passphrase from a terminal only.
   @Test func ageReadsAndWritesTheSameFormat() async throws {
     let scratch = try Scratch()
     let content = Data(repeating: 42, count: 150_000)

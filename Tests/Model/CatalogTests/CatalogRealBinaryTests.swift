@@ -6,12 +6,12 @@ import TestSupport
 import Testing
 import Values
 
-/// Compares the catalog with what real programs say.
+/// Compares the catalog with what real binaries say.
 ///
-/// KUBEWRIGHT_PROGRAMS names a directory with the five server programs of one release.
+/// KUBEWRIGHT_PROGRAMS names a directory with the five server binaries of one release.
 @Suite(.enabled(if: RealBinaries.directory != nil, "KUBEWRIGHT_PROGRAMS names no directory"))
 struct CatalogRealBinaryTests {
-  /// Flags of the published programs that a build without cloud providers lacks.
+  /// Flags of the published binaries that a build without cloud providers lacks.
   static let providerFlags: Set<String> = [
     "azure-container-registry-config", "cloud-provider-gce-l7lb-src-cidrs",
     "cloud-provider-gce-lb-src-cidrs",
@@ -84,7 +84,7 @@ struct CatalogRealBinaryTests {
   }
 }
 
-/// A directory of server programs, asked on the command line.
+/// A directory of server binaries, asked on the command line.
 struct RealBinaries {
   static var directory: String? {
     getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) }.flatMap { $0.isEmpty ? nil : $0 }
@@ -105,7 +105,7 @@ struct RealBinaries {
       .compactMap { KubernetesVersion(String($0)) }.first?.minor
   }
 
-  /// The flags that `--help` lists, with the dashes between words that every program accepts.
+  /// The flags that `--help` lists, with the dashes between words that every binary accepts.
   func shownFlags(of binary: KubernetesComponent) -> Set<String> {
     var flags: Set<String> = []
     for line in output(of: binary, ["--help"]).split(separator: "\n") {
@@ -119,7 +119,7 @@ struct RealBinaries {
     return flags
   }
 
-  /// Whether the program calls the flag unknown; it stops at that before it acts on `--help`.
+  /// Whether the binary rejects the flag as unknown, which it does before it handles `--help`.
   func refuses(_ flag: String, of binary: KubernetesComponent) -> Bool {
     output(of: binary, ["--\(flag)=1", "--help"]).contains("unknown flag: --\(flag)")
   }

@@ -4,7 +4,7 @@ import Catalog
 import Testing
 import Values
 
-/// Flags whose addition or removal broke clusters: the program rejects them from `gone` on, and
+/// Flags whose addition or removal broke clusters: the binary rejects them from `gone` on, and
 /// before `came`.
 struct FlagTests {
   @Test(arguments: [

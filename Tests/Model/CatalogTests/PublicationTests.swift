@@ -42,7 +42,7 @@ struct PublicationTests {
     #expect(namesImage == Catalog.imageFacts.contains(key))
   }
 
-  /// BusyBox 1.29 would take the seconds of `timeout 3 PROGRAM` for the program.
+  /// BusyBox 1.29 would take the seconds of `timeout 3 PROGRAM` for the command.
   @Test func theTestImageHasACurrentTimeout() throws {
     for step in FactKey.testImage.steps {
       let minor = try #require(step.value.firstMatch(of: /busybox:1\.(\d+)/).flatMap { Int($0.1) })

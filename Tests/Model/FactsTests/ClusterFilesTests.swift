@@ -6,7 +6,7 @@ import TestTraits
 import Testing
 import Values
 
-/// The script that reads an existing cluster, with stand-ins for the host's programs.
+/// The script that reads an existing cluster, with fakes for the host's tools.
 @Suite(.needsRoot) struct ClusterFilesTests {
   @Test(arguments: Userland.allCases)
   func aFailedRequestIsNoAbsentObject(userland: Userland) async throws {

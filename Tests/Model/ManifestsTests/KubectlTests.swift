@@ -92,7 +92,7 @@ import Foundation
 
   private static let cases = scalars + keys + files + jsonAndLists
 
-  /// A directory with the programs of a release of Kubernetes.
+  /// A directory with the binaries of a release of Kubernetes.
   private static let binaries = ProcessInfo.processInfo.environment["KUBEWRIGHT_PROGRAMS"]
 
   @Test(arguments: cases)

@@ -13,7 +13,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Checks certificates of every algorithm with other programs.
+/// Checks certificates of every algorithm with other tools.
 @Suite(.needsPackages) struct AlgorithmTests {
   @Test(arguments: KeyAlgorithm.allCases)
   func `OpenSSL and cfssl read the requested fields`(_ algorithm: KeyAlgorithm) async throws {

@@ -87,7 +87,7 @@ extension Scratch {
   }
 }
 
-/// Runs an installed program and returns its standard output.
+/// Runs an installed tool and returns its standard output.
 @discardableResult
 func tool(_ name: String, _ arguments: String..., input: String = "") async throws -> String {
   let result = try await run(

@@ -119,7 +119,7 @@ import Foundation
     try store.recallEncryptionKeys(named: held.active.union(["key1"]), withBackup: nil)
     #expect(try await names() == ["key2", "key1"], "a snapshot needs no backup")
 
-    // Earlier programs deleted the key.
+    // Earlier versions of Kubewright deleted the key.
     try store.removeOldEncryptionKeys()
     try FileManager.default.removeItem(atPath: directory.path + "/pki/encryption/key1.retired")
     #expect(try store.heldKeys(withBackup: nil)?.retired == [])

@@ -65,7 +65,7 @@ struct DocumentedSpecTests {
     if case .array = value {
       return ["hosts", "registries", "charts"].map { file(.ordered([($0, value)])) }
     }
-    // Files of other programs, such as a chart's values, are not indented.
+    // Files of other tools, such as a chart's values, are not indented.
     guard block.text.hasPrefix(" ") else { return [] }
     return [file(value), file(["hosts": [host.merging(value)]])]
   }

@@ -7,7 +7,7 @@ import YAML
 /// A flag or a field as people write it, and what becomes of it with Kubernetes 1.34.
 struct SettingExample: Sendable {
   enum Outcome: Sendable, Equatable {
-    /// The program accepts it as it is written.
+    /// The binary accepts it as it is written.
     case kept
     case becomes(String)
     /// With a part of the advice.
@@ -40,7 +40,7 @@ struct SettingExample: Sendable {
     self.outcome = outcome
   }
 
-  /// Returns what the program would get without a conversion.
+  /// Returns what the binary would get without a conversion.
   func unconverted(_ yaml: String) throws -> JSONValue? {
     let node = try YAMLReader.document("a: \(yaml)", file: "")?["a"]
     return place.isFile ? node?.value : node?.text.map(JSONValue.string)
@@ -78,7 +78,7 @@ struct SettingExample: Sendable {
     }
   }
 
-  /// Values that the programs judge before they act; a test asks them.
+  /// Values that the binaries validate at startup; a test runs them to check.
   static let parsed: [Self] = [
     Self(.api, "profiling", "False", .kept),
     Self(.api, "profiling", "0", .kept),
@@ -195,7 +195,7 @@ struct SettingExample: Sendable {
     Self(.schedulerFile, "profiles", "{schedulerName: a}", .refused("list")),
   ]
 
-  /// Values that only a running program judges, or that do not reach it as they are.
+  /// Values that only a running binary validates, or that do not reach it as they are.
   static let used: [Self] = [
     Self(.kubelet, "anonymous-auth", "False", .kept),
     Self(.kubelet, "anonymous-auth", "no", .becomes("false")),

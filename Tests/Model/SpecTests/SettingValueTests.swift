@@ -94,7 +94,7 @@ struct SettingValueTests {
   }
 }
 
-/// Asks real programs about the tables of `SettingValueTests`.
+/// Checks the tables of `SettingValueTests` against real binaries.
 @Suite(
   .enabled(if: RealBinaries.minor != nil, "KUBEWRIGHT_PROGRAMS has no etcd and Kubernetes 1.34")
 )

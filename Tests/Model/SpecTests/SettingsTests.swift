@@ -4,7 +4,7 @@ import Spec
 import Testing
 import Values
 
-/// Flags, fields and feature gates in the programs' own names.
+/// Flags, fields and feature gates in the binaries' own names.
 struct SettingsTests {
   /// The fixture, of Kubernetes 1.30, with a line in one of its mappings.
   private static func read(_ line: String, in parent: String) -> SpecResult {

@@ -302,7 +302,7 @@ import Values
     }
   }
 
-  /// Programs restart for certificates that they do not reread, and for those that had expired.
+  /// Services restart for certificates that they do not reread, and for those that had expired.
   @Test(
     arguments: [
       (17, nil, ["apiserver", "scheduler"]), (18, nil, ["apiserver"]), (20, nil, []),

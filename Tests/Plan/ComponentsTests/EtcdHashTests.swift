@@ -5,7 +5,7 @@ import TestSupport
 import TestTraits
 import Testing
 
-/// The hash of a member, with stand-ins that answer as etcdctl 3.3.15, 3.5.16 and 3.6.14 do.
+/// The hash of a member, with fakes that answer as etcdctl 3.3.15, 3.5.16 and 3.6.14 do.
 @Suite(.needsRoot) struct EtcdHashTests {
   private static func run(etcdctl: String) async throws -> Command.Result {
     let sandbox = try await Sandbox()

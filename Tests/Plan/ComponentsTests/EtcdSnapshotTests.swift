@@ -7,7 +7,7 @@ import Values
 
 @testable import Components
 
-/// The script that makes snapshots, with a stand-in for etcdctl.
+/// The script that makes snapshots, with a fake etcdctl.
 @Suite(.needsRoot) struct EtcdSnapshotTests {
   private static let script = String(decoding: PackageResources.etcd_snapshot_sh, as: UTF8.self)
 

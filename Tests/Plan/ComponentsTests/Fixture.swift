@@ -11,7 +11,7 @@ import Values
 /// A cluster with fixed, made-up key material, so that what is rendered is the same at each run.
 struct Fixture {
   var cluster: ClusterSpec
-  /// Programs that a user put into a directory.
+  /// Binaries that a user put into a directory.
   var supplied: [String] = []
   /// The cluster of EKS that its hosts join.
   var membership: EKSMembership?
@@ -193,7 +193,7 @@ extension [StagedResource] {
     file(path).map { String(decoding: $0.bytes, as: UTF8.self) } ?? ""
   }
 
-  /// The words of a service's command line, without the program.
+  /// The words of a service's command line, without the binary.
   func arguments(of binary: String) -> [String] {
     text("/etc/systemd/system/\(binary).service")
       .split(separator: "\n").filter { $0.hasPrefix("  --") }

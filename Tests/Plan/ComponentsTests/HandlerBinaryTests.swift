@@ -9,7 +9,7 @@ import Values
 @testable import Components
 @testable import Spec
 
-/// Where the programs of handlers come from, and how runtimes call them.
+/// Where the binaries of handlers come from, and how runtimes call them.
 @Suite struct HandlerBinaryTests {
   private static let gvisor = HandlerSpec(name: "a", type: .gvisor)
   private static let kata = HandlerSpec(name: "a", type: .kata)

@@ -12,7 +12,7 @@ import YAML
 
 /// The values that a spec may repeat, against what hosts get.
 struct OwnedSettingValuesTests {
-  /// Kubewright leaves these to the programs' defaults.
+  /// Kubewright leaves these to the binaries' defaults.
   private static let unwritten: Set<String> = [
     "address", "auto-tls", "enableServer", "etcd-prefix", "insecure-port",
     "leaderElection.leaderElect", "memorySwap.swapBehavior", "peer-auto-tls", "port",

@@ -2,7 +2,7 @@
 
 import TestSupport
 
-/// RPM packages made and signed by the real programs, in repositories as they are published.
+/// RPM packages made and signed by the real tools, in repositories as they are published.
 ///
 /// `os` stands for the distribution's, unsigned; `vendor` has its packages with lists that somebody else
 /// signed; `crio` and `update` are signed by us; `unsigned`, `other`
@@ -49,7 +49,7 @@ struct RPMRepository {
       )
     }
     try sandbox.write("#!/bin/sh\nexec dnf \"$@\"\n", to: "/stub/yum", mode: 0o755)
-    // /usr is not to be written; packages of ours put their programs here.
+    // /usr is not to be written; the test packages put their binaries here.
     try sandbox.write("", to: "/local/empty")
     let result = try await Command.run(
       "cp",

@@ -13,8 +13,8 @@ import Values
 @Suite(.needsRoot) struct RPMRepositoryTests {
   private static let url = "file:///repository/$basearch/"
 
-  /// Everything about packages, CRI-O's files and its service, in the order of the program; images need a
-  /// store.
+  /// Everything about packages, CRI-O's files and its service, in the order of the script; images
+  /// need a store.
   private static func resources(
     _ repository: RPMRepository,
     by manager: PackageManager,

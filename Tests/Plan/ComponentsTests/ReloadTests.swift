@@ -167,7 +167,7 @@ struct SwitchBox {
     try await furnish()
   }
 
-  /// What the border switch should hold, of programs that are small scripts here.
+  /// The desired state of the border switch, with small scripts in place of binaries.
   func desired() throws -> [Resource] {
     let context = Fixture.eos().context("veos-b")
     let binaries = context.binaries.mapValues { file in
@@ -195,7 +195,7 @@ struct SwitchBox {
     try Manifest.parse(sandbox.text(of: Self.records + "/manifest") ?? "").entries
   }
 
-  /// As `up` does: looks, sends programs, and applies.
+  /// As `up` does: observes, uploads binaries, and applies.
   func apply(_ desired: [Resource]) async throws {
     let changes = try await changes(desired)
     var digests: [Digest: String] = [:]

@@ -9,7 +9,7 @@ import Values
 
 @testable import Components
 
-/// Other programs read what we write: python3's parsers, shellcheck, systemd.
+/// Other tools read what we write: python3's parsers, shellcheck, systemd.
 @Suite(.needsLinux, .needsPackages) struct SyntaxTests {
   @Test func documentsParse() throws {
     try Tool.withDirectory { directory in
@@ -96,7 +96,7 @@ import Values
       try Tool.withDirectory { directory in
         var names: [String] = []
         for file in resources.files where file.path.hasSuffix(".service") {
-          // The programs are not on this machine; the rest of the line is what matters.
+          // The tools are not on this machine; the rest of the line is what matters.
           let text = String(decoding: file.bytes, as: UTF8.self)
             .replacing("=/usr/local/bin/", with: "=/bin/true ")
             .replacing("=/usr/local/libexec/kubewright-network", with: "=/bin/true")

@@ -5,7 +5,7 @@ import Resources
 import TestSupport
 import Values
 
-/// Runs the programs that judge what we render.
+/// Runs the tools that validate the rendered files.
 enum Tool {
   /// Standard output and error of a shell command, and its exit code.
   static func shell(_ command: String) throws -> (output: String, code: Int32) {

@@ -139,7 +139,7 @@ import Values
 
   private static let up = "up --yes --no-verify --patience 300 -f \(directory)/cluster.yaml"
 
-  @Test("an instance downloads the program once, and runs it at every boot")
+  @Test("an instance downloads the binary once, and runs it at every boot")
   func boots() async throws {
     let source = "http://mirror/kubewright \(Digest(of: Self.binary))"
     let sandbox = try await Self.host(source)
@@ -164,7 +164,7 @@ import Values
     #expect(Self.calls(sandbox).count { $0 == Self.up } == times)
   }
 
-  @Test("a program with another digest is not run")
+  @Test("a binary with another digest is not run")
   func tampered() async throws {
     let source = "http://mirror/kubewright \(Digest(of: Self.binary))"
     let sandbox = try await Self.host(source, serves: Self.binary + "evil\n")
@@ -173,7 +173,7 @@ import Values
     #expect(Self.calls(sandbox) == ["wait"] && !sandbox.exists("\(Self.directory)/kubewright.new"))
   }
 
-  @Test("a program that the image lacks is named")
+  @Test("a command that the image lacks is named")
   func missing() async throws {
     let result = try await Self.host("/opt/kubewright").run(UserData.bootScript)
     #expect(result.exitCode == 1)

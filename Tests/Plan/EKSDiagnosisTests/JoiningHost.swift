@@ -7,7 +7,7 @@ import Values
 
 /// A host that tries to join, with real shells and curl.
 ///
-/// Its services and credential command are stand-ins.
+/// Its services and credential command are fakes.
 struct JoiningHost {
   let scratch: Scratch
   let server: TLSServer

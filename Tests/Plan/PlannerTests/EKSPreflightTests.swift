@@ -109,7 +109,7 @@ private let key: String = "kubernetes.io/cluster/prod"
     #expect(EKSChecks.eksWarnings(cluster: cluster(), facts: ["w1": facts(profile: .absent)]) == [])
   }
 
-  @Test("it is a warning if the user's own program gets the tokens")
+  @Test("it is a warning if the user's own command gets the tokens")
   func ownBinary() {
     let own = cluster(1, EKSSpec(cluster: "prod", authenticator: .program("/bin/token")))
     let facts = ["w1": facts(profile: .absent)]

@@ -41,7 +41,7 @@ import Values
     "one cluster goes on, and gets on record",
     arguments: [
       ("1/? 1/? 1/?", "?", "1"), ("1/1 1/1 1/1", "1", "1"), ("2/2-1 2/2-1 2/2-1", "1", "2-1"),
-      // An earlier program has restored it.
+      // An earlier version of Kubewright has restored it.
       ("2/? 2/? 2/?", "1", "2"),
       // A host has missed an interrupted first run.
       ("2/2 2/2 ?/1", "2", "2"),

@@ -9,11 +9,11 @@ import Values
 @testable import Planner
 @testable import Spec
 
-/// Compares what the model says about the change of each key with the refusals of `up`.
+/// Compares what the model says about the change of each key with the preflight checks of `up`.
 struct KeyChangeTests {
   struct Edit: Sendable, CustomTestStringConvertible {
     let key: String
-    /// Words of the refusal; nil if the edit is accepted.
+    /// Part of the error message; nil if the edit is accepted.
     let words: String?
     let change: @Sendable (inout RunningNode) -> Void
 
@@ -130,7 +130,7 @@ struct KeyChangeTests {
 
   static let edits = networks + servers + hosts
 
-  /// The keys whose refusals need keys, charts or servers, by the suite or scenario that has them.
+  /// The keys whose checks need keys, charts or servers, by the suite or scenario that has them.
   private static let elsewhere: [String: [String]] = [
     "EndpointCheckTests": ["controlPlane.endpoint", "controlPlane.apiPort"],
     "JoinedNodeTests": ["cluster", "region", "endpoint", "certificateAuthority", "hybrid"].map {

@@ -35,7 +35,7 @@ import Values
       (["/usr/local/bin", "/opt", "/usr"], nil, "make it writable"),
       // A directory of its own, which the site may have mounted.
       (["/usr/local/bin"], nil, "make it writable"),
-      // Programs go to /opt.
+      // Binaries go to /opt.
       (["/usr/local/bin", "/usr"], nil, nil),
       (["/usr"], .zypper, "run `transactional-update pkg install conntrack-tools socat`"),
       (["/usr"], .dnf, "run `rpm-ostree install conntrack-tools socat`"),

@@ -270,7 +270,7 @@ import Foundation
     #expect(stages == [.etcd, .controlPlane, .objects, .workers, .nodes])
   }
 
-  /// The services of a node use a program until they restart without it.
+  /// The services of a node use a binary until they restart without it.
   @Test(arguments: ["file", "binary"]) func removalsComeFirst(kind: String) {
     var state = host("a", stage: .workers, unit: "kubelet.service", runs: true)
     state.changes.insert(

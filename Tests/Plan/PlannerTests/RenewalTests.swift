@@ -77,7 +77,7 @@ struct RenewalTests {
   }
 }
 
-/// The stamps that the real scripts of renewals leave.
+/// The configuration hashes that the real renewal scripts leave.
 @Suite(.needsRoot) struct RenewedConfigHashTests {
   private let host: Sandbox
   private let both = ["/etc/cert", "kubelet.service"]
@@ -111,7 +111,7 @@ struct RenewalTests {
     try await host.changes(for: resources(text, settings: settings)).map(\.id.name)
   }
 
-  /// Older stamps also cover the files that a unit follows.
+  /// Older hashes also cover the files that a unit follows.
   @Test(arguments: [true, false]) func `an empty plan stays empty`(follows: Bool) async throws {
     try await host.converge(resources("1", settings: "a", follows: follows))
     #expect(try await renew(to: "1") == [])

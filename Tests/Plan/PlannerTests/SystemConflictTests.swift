@@ -5,7 +5,7 @@ import Values
 
 @testable import Spec
 
-/// Settings for all programs of a host.
+/// System-wide settings of a host.
 extension HostConflictTests {
   private static func proxy(_ exceptions: String...) -> String {
     (["default-proxy yes"] + exceptions.map { "no-proxy \($0)" }).joined(separator: "\n")

@@ -9,7 +9,7 @@ import Testing
 @Suite(.needsRoot) struct AptTests {
   /// A host whose repository has packages with these further fields.
   ///
-  /// One with `Command` has that program.
+  /// A package with `Command` contains that command.
   private static func host(_ packages: KeyValuePairs<String, String>) async throws -> Sandbox {
     let sandbox = try await Sandbox()
     for (name, field) in packages {

@@ -6,7 +6,7 @@ import TestTraits
 import Testing
 import Values
 
-/// Archives that hosts unpack, and programs that they must have.
+/// Archives that hosts unpack, and binaries that they must have.
 @Suite(.needsRoot) struct ArchiveTests {
   /// Packs an archive like Kata's, whose shim has `text` in it.
   private static func pack(

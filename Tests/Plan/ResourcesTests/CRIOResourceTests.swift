@@ -58,7 +58,7 @@ import Values
     )
   }
 
-  /// Stand-ins for package managers that have the package in `version`.
+  /// Fake package managers that have the package in `version`.
   private static func install(_ version: String, kubelet: String, in sandbox: Sandbox) throws {
     try sandbox.write(version, to: "/stub/version")
     try sandbox.write("#!/bin/sh\necho 'Kubernetes \(kubelet)'\n", to: "/stub/kubelet", mode: 0o755)
@@ -133,7 +133,7 @@ import Values
     #expect(changes("1.36.2-1.1 Kubernetes v1.37.0").isEmpty)
   }
 
-  /// A stand-in for skopeo, which keeps the names of images where the real one does.
+  /// A fake skopeo, which keeps the names of images where the real one does.
   private static let skopeo = """
     #!/bin/sh
     echo "$*" >>/stub/skopeo.log

@@ -6,7 +6,7 @@ import TestTraits
 import Testing
 import Values
 
-/// Generated programs, run for real.
+/// Generated scripts, run for real.
 @Suite(.needsRoot) struct ConvergenceTests {
   @Test(
     "everything is as wanted after one run, and a second changes nothing",

@@ -6,7 +6,7 @@ import TestSupport
 import TestTraits
 import Testing
 
-/// What only some distributions have, with stand-ins for their programs.
+/// Distribution-specific features, with fakes for their tools.
 @Suite(.needsRoot) struct DistributionTests {
   private static let sockets = """
     import os, socket, sys
@@ -75,7 +75,7 @@ import Testing
   }
 
   /// The shell of busybox says that root can write everywhere.
-  @Test("read-only directories of programs are found", arguments: Userland.wrappable)
+  @Test("read-only directories of binaries are found", arguments: Userland.wrappable)
   func readOnly(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     func directories() async throws -> [String]? {

@@ -7,9 +7,9 @@ import Values
 
 @testable import Facts
 
-/// The probe of packet filters, with stand-ins for iptables, nft, firewall-cmd and busctl.
+/// The probe of packet filters, with fakes for iptables, nft, firewall-cmd and busctl.
 @Suite(.needsRoot) struct FilterProbeTests {
-  /// A host on which these programs print the given text.
+  /// A host on which these tools print the given text.
   private static func facts(
     _ userland: Userland,
     rules: String = "-P INPUT ACCEPT",

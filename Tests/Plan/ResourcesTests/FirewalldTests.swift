@@ -6,7 +6,7 @@ import TestTraits
 import Testing
 import Values
 
-/// Policies and direct rules on a stand-in for firewalld, which reads its files when it is reloaded.
+/// Policies and direct rules on a fake firewalld, which reads its files when it is reloaded.
 @Suite(.needsRoot) struct FirewalldTests {
   private static let firewallCmd = """
     #!/bin/sh
@@ -118,7 +118,7 @@ import Values
     )
     #expect(failure.message.contains("--runtime-to-permanent"), "\(failure)")
     #expect(!(sandbox.text(of: "/stub/asked") ?? "").contains("--reload"))
-    // The same command goes on once somebody has decided.
+    // The same command continues once somebody has decided.
     try sandbox.write(Self.zones + "  ports: 2222/tcp\n", to: "/stub/zones.kept")
     try await sandbox.converge(Self.policies())
     #expect(sandbox.exists("/stub/live/demo-in.xml"))

@@ -13,7 +13,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Properties of the programs themselves.
+/// Properties of the scripts themselves.
 @Suite(.needsRoot) struct HostScriptTests {
   private static func apply(
     _ desired: [Resource],
@@ -60,7 +60,7 @@ import Foundation
     #expect(try await ShellText.complaints(about: script) == [])
   }
 
-  @Test("a program that arrives in part does nothing", arguments: Userland.allCases)
+  @Test("a script that arrives in part does nothing", arguments: Userland.allCases)
   func truncated(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
     let before = try await sandbox.snapshot()
@@ -253,7 +253,7 @@ import Foundation
     #expect(try await sandbox.snapshot() == before)
   }
 
-  @Test("the text of a small program")
+  @Test("the text of a small script")
   func golden() throws {
     let desired: [Resource] = [
       .directory(Directory(path: "/etc/kubernetes", reason: "configuration")),

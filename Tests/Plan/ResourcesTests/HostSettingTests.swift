@@ -6,8 +6,8 @@ import TestTraits
 import Testing
 import Values
 
-/// Kinds that change more of a host than files, against stand-ins where the real thing would leave
-/// the sandbox.
+/// Resource types that change more of a host than files, against fakes where the real thing would
+/// leave the sandbox.
 @Suite(.needsRoot) struct HostSettingTests {
   @Test("users come and go with their groups")
   func user() async throws {
@@ -39,7 +39,7 @@ import Values
     #expect(sandbox.text(of: "/etc/group")?.contains("etcd") == false)
   }
 
-  @Test("a package is not put over another vendor's program")
+  @Test("a package is not put over another vendor's binary")
   func satisfiedPackage() async throws {
     let sandbox = try await Sandbox()
     try sandbox.write("#!/bin/sh\nexit 1\n", to: "/stub/dpkg-query", mode: 0o755)
@@ -468,7 +468,7 @@ import Values
     #expect(!sandbox.exists("/var/lib/kubelet"))
   }
 
-  @Test("reset goes on after a failure, tells it, and keeps what it still needs")
+  @Test("reset continues after a failure, reports it, and keeps what it still needs")
   func resetFailure() async throws {
     let sandbox = try await Sandbox()
     try await sandbox.converge([Samples.files[2], Samples.files[5]])
@@ -483,7 +483,7 @@ import Values
     #expect(!sandbox.exists("/etc/demo") && !sandbox.exists("/var/lib/kubewright"))
   }
 
-  @Test("a host may fetch a program itself, and checks it", arguments: [true, false])
+  @Test("a host may fetch a binary itself, and checks it", arguments: [true, false])
   func fetch(_ right: Bool) async throws {
     let sandbox = try await Sandbox()
     var binary = Samples.binary

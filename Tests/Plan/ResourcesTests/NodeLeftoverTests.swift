@@ -7,7 +7,7 @@ import TestTraits
 import Testing
 import Values
 
-/// What the programs of a node change on a host by themselves, and what `reset` does about it.
+/// Changes that a node's components make to a host, and how `reset` handles them.
 @Suite(.needsRoot) struct NodeLeftoverTests {
   private static let localnet = "/proc/sys/net/ipv4/conf/all/route_localnet"
   private static let delay = "/etc/systemd/logind.conf.d/99-kubelet.conf"

@@ -6,7 +6,7 @@ import TestTraits
 import Testing
 import Values
 
-/// Programs in whose place somebody else may put their own.
+/// Binaries that other software may replace.
 @Suite(.needsRoot) struct ReplaceableTests {
   private static func plugin(_ text: String = "ours\n") -> Binary {
     Binary(

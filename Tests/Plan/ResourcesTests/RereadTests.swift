@@ -83,7 +83,7 @@ import Testing
     let sandbox = try await Sandbox()
     try await sandbox.converge(Self.certificate("1\n", isFollowed: false))
     #expect(try await sandbox.changes(for: Self.certificate("1\n")) == [])
-    // It may still use the old one, because the stamp does not tell.
+    // It may still use the old one, because the configuration hash does not show which.
     let previous = try await sandbox.changes(for: Self.certificate("2\n"))
     #expect(previous.map(\.action) == [.update, .restart])
     try await sandbox.converge(Self.certificate("2\n"))

@@ -5,7 +5,7 @@ import TestSupport
 import TestTraits
 import Testing
 
-/// Static pods of kubeadm, whose programs become services.
+/// Static pods of kubeadm, whose binaries become services.
 @Suite(.needsRoot) struct StaticPodTests {
   private static let manifest = "/etc/kubernetes/manifests/kube-scheduler.yaml"
   private static let kept = "/var/lib/kubewright/former/kube-scheduler.yaml"

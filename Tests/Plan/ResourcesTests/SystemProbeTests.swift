@@ -7,7 +7,7 @@ import Values
 
 @testable import Facts
 
-/// What the probe finds of settings for all programs of a host.
+/// The system-wide settings that the probe finds on a host.
 @Suite(.needsRoot) struct SystemProbeTests {
   private static func probe(_ sandbox: Sandbox, after commands: String = "") async throws
     -> SystemSettings

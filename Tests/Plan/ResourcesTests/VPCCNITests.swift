@@ -82,7 +82,7 @@ import Testing
 
     """
 
-  /// A stand-in: not every kernel has tables of nftables, nor every machine the program.
+  /// A fake, because some kernels lack nftables and some machines lack the binary.
   private static let nft = """
     #!/bin/sh
     table=/stub/$2-$3-$4

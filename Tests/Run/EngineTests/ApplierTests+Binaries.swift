@@ -59,7 +59,7 @@ extension ApplierTests {
     #expect(text.contains("site.example/new") && !text.contains("site.example/cached"))
   }
 
-  /// With any other stamp, the next run would restart the service.
+  /// With any other configuration hash, the next run would restart the service.
   @Test(arguments: [true, false])
   func scriptsAndConfigHashesHaveTheDigestThatTheirHostReported(overlaps: Bool) async throws {
     let member = ArchiveMember(

@@ -48,7 +48,7 @@ extension ApplierTests {
           ),
           timeout: .zero
         )
-        // The stand-in never becomes ready.
+        // The fake never becomes ready.
         do {
           try await applier.wait(.newCertificate, ["a"])
           #expect(isServed)

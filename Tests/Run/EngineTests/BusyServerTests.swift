@@ -45,7 +45,7 @@ struct BusyServerTests {
     } catch let thrown as Failure { failure = thrown }
     #expect(await server.requests == (refusals == 2 ? 3 : 11))
     #expect(failure?.status == (refusals == 2 ? nil : 429))
-    // Callers would take the object for one that cannot be read, and go on without it.
+    // Callers would take the object for one that cannot be read, and continue without it.
     #expect(failure?.isServerError != true)
   }
 

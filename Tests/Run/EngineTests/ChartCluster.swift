@@ -18,7 +18,7 @@ import Values
 
 /// Plans and applies charts with the real Helm and a real API server.
 ///
-/// It stands in for controllers and kubelets: whenever a run waits, Jobs end and workloads are ready.
+/// It simulates controllers and kubelets: whenever a run waits, Jobs end and workloads are ready.
 final class ChartCluster: Sendable {
   let api: KubernetesAPI
   let scratch: Scratch

@@ -7,7 +7,7 @@ import Values
 
 @testable import Engine
 
-/// Crash loops that end the wait of a gate.
+/// Crash loops that end the wait for a health check.
 @Suite struct CrashWatchTests {
   private static func crash(_ process: Int, status: Int = 1, state: String = "auto-restart")
     -> String

@@ -10,7 +10,7 @@ import Values
 
 @testable import Engine
 
-/// How a gate handles an EKS cluster that rejects the operator.
+/// How a health check handles an EKS cluster that rejects the operator.
 @Suite(.needsPackages) struct EKSHealthCheckTests {
   /// Creates numbered tokens, and counts requests for the identity.
   private final class Account: Sendable {

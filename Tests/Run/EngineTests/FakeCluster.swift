@@ -18,7 +18,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A cluster of two hosts whose API server is a stand-in with answers of the test.
+/// A cluster of two hosts with a fake API server whose responses the test sets.
 ///
 /// `a` has all roles, and `b` is a worker.
 struct FakeCluster {

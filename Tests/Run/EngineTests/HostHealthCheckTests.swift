@@ -91,7 +91,7 @@ import Values
     )
   }
 
-  /// Returns the remedy if the gate stops the run.
+  /// Returns the remedy if the health check stops the run.
   private func run(_ healthCheck: HostHealthCheck, then change: () -> Void = {}) async throws
     -> String?
   {

@@ -124,7 +124,7 @@ import Values
     }
   }
 
-  @Test("a survey checks hosts whose kubelet has run", arguments: [true, false])
+  @Test("observation checks hosts whose kubelet has run", arguments: [true, false])
   func observedState(hasRun: Bool) {
     let workers = EKSWorkers()
     var observedState = ObservedState(workers.cluster)

@@ -10,7 +10,7 @@ import Values
 
 @testable import Engine
 
-/// What an observed state makes of the answers of programs that the catalog does not know.
+/// How the observed state interprets the output of binaries that the catalog does not know.
 @Suite struct NewReleaseObservedStateTests {
   /// The numbers count minors after the newest known one.
   @Test(

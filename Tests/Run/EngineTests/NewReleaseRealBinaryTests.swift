@@ -11,9 +11,9 @@ import Values
 
 private let directory = getenv("KUBEWRIGHT_PROGRAMS").map { String(cString: $0) } ?? ""
 
-/// Asks the programs of a known release in the way that `up` asks those of an unknown one.
+/// Asks the binaries of a known release in the way that `up` asks those of an unknown one.
 ///
-/// KUBEWRIGHT_PROGRAMS names a directory with the five server programs.
+/// KUBEWRIGHT_PROGRAMS names a directory with the five server binaries.
 @Suite(.enabled(if: !directory.isEmpty, "KUBEWRIGHT_PROGRAMS names no directory"))
 struct NewReleaseRealBinaryTests {
   private let minor: Minor

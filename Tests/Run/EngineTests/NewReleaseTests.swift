@@ -8,9 +8,9 @@ import Values
 
 @testable import Components
 
-/// Programs that say which of their flags they refuse; `NewReleaseRealBinaryTests` has real ones.
+/// Fake binaries that report the flags they reject; `NewReleaseRealBinaryTests` has real ones.
 @Suite struct NewReleaseTests {
-  /// Answers as Kubernetes' programs do.
+  /// Answers as Kubernetes' binaries do.
   @Test func everyRefusedFlagIsNamed() async throws {
     let scratch = try Scratch()
     let file = try scratch.write(

@@ -8,7 +8,7 @@ import Values
 
 /// A real kube-apiserver with its etcd on loopback, without controllers.
 enum RealAPIServer {
-  /// The directory that KUBEWRIGHT_PROGRAMS names, if it has both programs.
+  /// The directory that KUBEWRIGHT_PROGRAMS names, if it has both binaries.
   static var directory: String? {
     guard let directory = getenv("KUBEWRIGHT_PROGRAMS").map({ String(cString: $0) }),
       ["etcd", "kube-apiserver"].allSatisfy({ access("\(directory)/\($0)", X_OK) == 0 })

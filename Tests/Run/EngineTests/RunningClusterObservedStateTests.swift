@@ -129,7 +129,7 @@ import Values
     }
   }
 
-  @Test("the releases of installed programs are read")
+  @Test("the releases of installed binaries are read")
   func installed() {
     let found = InstalledCluster("Kubernetes v1.30.4-rc.1\netcd Version: 3.5.15\nGo OS/Arch: x\n")
     #expect(found.apiServer == KubernetesVersion(1, 30, 4) && found.etcd?.description == "v3.5.15")

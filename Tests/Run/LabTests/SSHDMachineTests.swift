@@ -31,7 +31,7 @@ import Values
     #expect(withFakes.map(\.system) == [.sshd])
   }
 
-  /// The stand-in for systemctl answers as the real one does, and runs the programs of oneshot units.
+  /// The fake systemctl answers as the real one does, and runs the commands of oneshot units.
   @Test func recordsUnits() async throws {
     let root = try Scratch()
     let systemctl = MachineSeed.systemctl

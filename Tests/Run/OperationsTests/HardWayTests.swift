@@ -7,8 +7,8 @@ import Spec
 import Testing
 import Values
 
-/// What `kubewright adopt` makes of a cluster whose programs read `--config` files, with the files
-/// of "Kubernetes the hard way": a control plane without a kubelet, and two workers.
+/// What `kubewright adopt` makes of a cluster whose components read `--config` files, with the
+/// files of "Kubernetes the hard way": a control plane without a kubelet, and two workers.
 @Suite struct HardWayTests {
   private static let apiServer = """
     /usr/local/bin/kube-apiserver --allow-privileged=true --audit-log-maxage=30

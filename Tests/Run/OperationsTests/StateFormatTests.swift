@@ -15,7 +15,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// What programs of each format have stored, and what this one does with a newer format.
+/// Stored state in each format, and how this version handles a newer format.
 @Suite struct StateFormatTests {
   static let formats = Array(0...StateRecord.format)
   static let passphrase = Sensitive("only a test")

@@ -88,7 +88,7 @@ file() {
   esac
 }
 
-# named NAME ROOT PATH DEPTH: a file that a program reads, and those that it names in turn.
+# named NAME ROOT PATH DEPTH: a file that a binary reads, and those that it names in turn.
 named() (
   case $3 in *[!A-Za-z0-9_./:+@-]*) return 0 ;; esac
   [ -f "$2$3" ] && [ "$(wc -c <"$2$3")" -le 1048576 ] || return 0
@@ -125,7 +125,7 @@ runtime() {
   tell containerd-defaults "$(containerd config default)"
   {
     printf '%s\n' "$dump" | sed -En "s/^ *(base_runtime_spec|ca_file) = [\"'](\/.*)[\"']$/\2/p"
-    # Spegel writes this folder itself, and keeps the former files in it.
+    # Spegel writes this directory itself, and keeps the previous files in it.
     [ -d /etc/containerd/certs.d/_backup ] || find /etc/containerd/certs.d/ -type f 2>/dev/null
   } | while read -r path; do named containerd '' "$path" 0; done
 }
@@ -189,7 +189,7 @@ subnets() {
   done
 }
 
-# programs: how each runs, as a service or in a pod.
+# programs: how each component runs, as a service or in a pod.
 programs() {
   for name in etcd kube-apiserver kube-controller-manager kube-scheduler kubelet kube-proxy; do
     number=$(process "$name") || { stopped "$name"; continue; }

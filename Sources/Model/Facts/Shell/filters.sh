@@ -23,7 +23,7 @@ filters() {
   return 0
 }
 
-# input_rules KEY PROGRAM: it fails while another one holds its lock, and the host would seem to have no
+# input_rules KEY COMMAND: it fails while another process holds its lock, and the host would seem to have no
 # firewall. Old releases lack -w.
 input_rules() {
   command -v "$2" >/dev/null || return 0

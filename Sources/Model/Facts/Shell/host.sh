@@ -79,7 +79,7 @@ virtualization() {
   done </proc/cpuinfo
 }
 
-# read_only: prints folders on read-only file systems, where root cannot write either. The shell of
+# read_only: prints directories on read-only file systems, where root cannot write either. The shell of
 # busybox says that root always can.
 read_only() {
   for folder in $program_folders; do
@@ -193,7 +193,7 @@ listening() {
   done
 }
 
-# guarded_ports: prints the ports that the network script closes to strangers, if a program listens
+# guarded_ports: prints the ports that the network script closes to other machines, if a process listens
 # there at another address than 127.0.0.1.
 guarded_ports() {
   [ -f "$network_script" ] || return 0
@@ -249,7 +249,7 @@ may_set_clock() {
 # mounted_at POINT: sets $mount_type and $mount_options to those of the latest mount at a path. Each pod
 # has mounts of its own, and `read` would ask the kernel for every single byte of their lines.
 mounted_at() {
-  # Most folders are on the same file system.
+  # Most directories are on the same file system.
   if [ "$1" != "${mount_point-none}" ]; then
     mount_point=$1 mount_options=$(grep -F " $1 " /proc/self/mounts)
     mount_options=${mount_options##*" $1 "}
@@ -283,7 +283,7 @@ flash() {
   stat -c 'flash-mode %a %g' /mnt/flash 2>/dev/null
 }
 
-# A mode whose program is not installed yet is not checked.
+# A mode whose binary is not installed yet is not checked.
 proxy_modes() {
   if command -v iptables >/dev/null 2>&1 && ! iptables -t nat -S OUTPUT >/dev/null 2>&1; then
     echo 'lacks iptables'

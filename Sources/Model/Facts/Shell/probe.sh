@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # other files set these variables
 # SPDX-License-Identifier: Apache-2.0
-# Prints all facts, one in a line. `Probe.program` sets the lists of names and paths.
+# Prints all facts, one in a line. `Probe.script` sets the lists of names and paths.
 
 PATH=$PATH:/usr/local/sbin:/usr/local/bin:/usr/sbin:/usr/bin:/sbin:/bin
 LC_ALL=C
@@ -41,7 +41,7 @@ other_cluster() {
     if [ -z "$authority" ]; then
       file=$(setting config)
       authority=$(field clientCAFile "$file")
-      # Paths in the file are relative to its folder.
+      # Paths in the file are relative to its directory.
       case $authority in '' | /*) ;; *) authority=${file%/*}/$authority ;; esac
     fi
     [ -f "$authority" ] || continue
@@ -133,7 +133,7 @@ main() {
   for path in $foreign_paths; do
     ! holds_files "$path" || printf 'foreign %s\n' "$path"
   done
-  # One that is ending lies in our own folder.
+  # One that is ending lies in our own directory.
   for name in $static_pods; do
     for folder in /etc/kubernetes/manifests /var/lib/kubewright/ending; do
       if [ -e "$folder/$name.yaml" ] || [ -e "$folder/$name.yml" ]; then

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Prints what the host's owner and other software have set up, as far as it can conflict with a cluster.
 
-# holds_files PATH: fails for a folder that has nothing but empty folders.
+# holds_files PATH: fails for a directory that has nothing but empty directories.
 holds_files() {
   [ -d "$1" ] || { [ -e "$1" ]; return; }
   for inside in "$1"/* "$1"/.[!.]*; do
@@ -83,7 +83,7 @@ toml_settings() {
   }
 }
 
-# containerd_settings: prints containerd's folders, and the keys that differ from its defaults. Their
+# containerd_settings: prints containerd's directories, and the keys that differ from its defaults. Their
 # values may be passwords.
 containerd_settings() {
   file=/etc/containerd/config.toml
@@ -145,7 +145,7 @@ overridden_settings() {
 
 # closed_ports: prints the running pods whose hostPort has no rule. The plugin portmap writes the rules
 # only when a pod starts, with the ID of its sandbox. libcni records each sandbox in a file. A pod that
-# was replaced under its name has two sandboxes until the kubelet has stopped the former one.
+# was replaced under its name has two sandboxes until the kubelet has stopped the previous one.
 closed_ports() {
   files=$(grep -ils '"hostPort": *[1-9]' /var/lib/cni/results/kubewright-*)
   [ -n "$files" ] || return 0

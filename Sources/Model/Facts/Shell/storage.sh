@@ -1,12 +1,12 @@
 # shellcheck shell=sh disable=SC2154 # other files set these variables
 # SPDX-License-Identifier: Apache-2.0
-# Checks file systems: their space, and whether programs start and overlays work there.
+# Checks file systems: their space, and whether binaries start and overlays work there.
 # XFS needs file types in directories. The superblock has this bit: in version 5 the first bit at 216
 # (fs/xfs/libxfs/xfs_format.h: XFS_SB_FEAT_INCOMPAT_FTYPE), in version 4 a bit of the word at 200
 # (XFS_SB_VERSION2_FTYPE). A test mount would write to the host, and proves nothing: kernels allow it,
 # but deleted files reappear.
 
-# file_systems: asks about the file systems of all folders at once. The folders need not exist.
+# file_systems: asks about the file systems of all directories at once. The directories need not exist.
 file_systems() {
   folders="/var/lib /usr/local/bin /opt/cni/bin $storage_folders" places=''
   for place in $folders; do
@@ -30,7 +30,7 @@ file_system() {
   esac
 }
 
-# file_types FOLDER DEVICE MOUNT-POINT
+# file_types DIRECTORY DEVICE MOUNT-POINT
 file_types() {
   if ! lacks_file_types "$2" "$3"; then
     harmless=$3

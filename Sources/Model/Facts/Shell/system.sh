@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # other files set these variables
 # SPDX-License-Identifier: Apache-2.0
-# Prints settings of the system that apply to all programs, and so to those of a cluster too.
+# Prints system-wide settings, which also apply to a cluster's components.
 
 # default_proxy: prints whether systemd gives all services a proxy, and the exceptions. The proxy's URL may
 # have a password. Go reads the names in upper case first.
@@ -15,7 +15,7 @@ default_proxy() {
   printf '%s\n' "$list" | tr , '\n' | sed 's/^/no-proxy /'
 } 2>/dev/null
 
-# noexec FOLDER MOUNT-POINT: prints them if no program can start there.
+# noexec DIRECTORY MOUNT-POINT: prints them if no binary can start there.
 noexec() {
   mounted_at "$2"
   case $mount_options in *,noexec[,\ ]*) printf 'noexec %s %s\n' "$1" "$2" ;; esac

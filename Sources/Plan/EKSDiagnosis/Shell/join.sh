@@ -1,6 +1,6 @@
 # shellcheck shell=sh disable=SC2154 # other files set these variables
 # SPDX-License-Identifier: Apache-2.0
-# Finds out why this host does not join its cluster. `JoinProbe.program` sets the variables.
+# Finds out why this host does not join its cluster. `JoinProbe.script` sets the variables.
 
 main() {
   echo 'kubewright-join 1'

@@ -1,11 +1,11 @@
-# shellcheck shell=sh disable=SC2154 # the caller sets $home, Kubewright's folder
+# shellcheck shell=sh disable=SC2154 # the caller sets $home, Kubewright's directory
 # SPDX-License-Identifier: Apache-2.0
 # Prints what others have changed on a host, and what fails there beside the cluster. It only reads.
 
 # listed KIND: prints the paths of a kind in the manifest, except those with unusual characters.
 listed() { sed -n "s/^$1:\\([^ %]*\\)\\( .*\\)\\{0,1\\}\$/\\1/p" "$home/manifest"; }
 
-# is_newer PATH: each script of Kubewright changes the time of its folder when it ends.
+# is_newer PATH: each script of Kubewright changes the time of its directory when it ends.
 is_newer() { [ -n "$(find -L "$1" -newer "$home")" ]; }
 
 # edited_files: a text has a seal with its digest, and a binary one with its size. Secrets have none.

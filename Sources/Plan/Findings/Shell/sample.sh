@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # the caller sets $limit, the seconds that an answer may take, and $home, Kubewright's folder
+# shellcheck shell=sh disable=SC2154 # the caller sets $limit, a timeout in seconds, and $home, Kubewright's directory
 # SPDX-License-Identifier: Apache-2.0
 # Prints the state of a host, a line for each fact. It only reads, and works with a full disk.
 
@@ -84,7 +84,7 @@ service() {
 }
 
 # inputs UNIT PID AGE FILE...: prints what others have changed since the process read it. Kubewright's own
-# changes come with a restart if they need one, and each of its scripts changes the time of its folder.
+# changes come with a restart if they need one, and each of its scripts changes the time of its directory.
 inputs() (
   unit=$1 program=$(readlink "/proc/$2/exe") since=$(($(date +%s) - $3 + 2))
   case $program in *' (deleted)') printf 'replaced %s %s\n' "$unit" "${program% *}" ;; esac

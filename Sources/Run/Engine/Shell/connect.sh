@@ -23,7 +23,7 @@ connection() {
   if command -v ip >/dev/null 2>&1 && ! ip route get "$address" >/dev/null; then
     echo unrouted && return
   fi
-  # Neither program shows errno. These are the C library's names of EHOSTUNREACH, ENETUNREACH, EACCES and EPERM.
+  # Neither tool shows errno. These are the C library's names of EHOSTUNREACH, ENETUNREACH, EACCES and EPERM.
   case $error in
     *Network*unreachable*) echo unrouted ;;
     *'No route to host'* | *unreachable* | *'Permission denied'* | *'not permitted'*) echo rejected ;;

@@ -2,7 +2,7 @@
 # SPDX-License-Identifier: Apache-2.0
 # Prints the metrics of kube-proxy that tell whether it has written its rules.
 
-# metrics PORT: prints the answer of this host's port, with the first program that the host has.
+# metrics PORT: prints the answer of this host's port, with the first tool that the host has.
 metrics() {
   # With `addons.componentMetrics`, it listens at the node's address. One of IPv6 has brackets.
   at=$(sed -n 's/^metricsBindAddress: "\(.*\):[0-9]*"$/\1/p' /var/lib/kube-proxy/config.yaml 2>/dev/null)
@@ -23,7 +23,7 @@ metrics() {
 # proxy_sync PORT: prints `unknown` if nothing can be asked, or `answered` and the metrics.
 proxy_sync() {
   unit=$(systemctl show -p SubState -p MainPID kube-proxy.service 2>/dev/null | sort | tr '\n' ' ')
-  # Only a stand-in for systemd calls a service without a process running.
+  # Only a fake systemd reports a service without a process as running.
   [ "$unit" != 'MainPID=0 SubState=running ' ] || { echo unknown; return; }
   answer=$(metrics "$1")
   case $? in

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
-# Prints the release of each installed program, after its name in the spec.
+# Prints the release of each installed binary, after its name in the spec.
 
 # release NAME COMMAND...
 release() {

@@ -7,7 +7,7 @@ set -eu
 cd "$1"
 shift
 mount -t proc proc proc
-# No service may start on this computer.
+# No service may start on this machine.
 printf '#!/bin/sh\nexit 101\n' >usr/sbin/policy-rc.d
 chmod 0755 usr/sbin/policy-rc.d
 echo 'deb [trusted=yes] file:/lab-packages ./' >lab-packages/sources.list

@@ -5,7 +5,7 @@
 set -eu
 formats=/proc/sys/fs/binfmt_misc
 mount -t binfmt_misc binfmt_misc $formats
-# On a computer with systemd, the emulator's package has registered it.
+# On a machine with systemd, the emulator's package has registered it.
 [ -e "$formats/$(basename "$1" .conf)" ] || grep '^:' "$1" >$formats/register
 shift
 exec "$@"

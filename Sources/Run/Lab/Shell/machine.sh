@@ -2,15 +2,15 @@
 # SPDX-License-Identifier: Apache-2.0
 # Mounts the disk of a machine, and boots it again whenever it reboots.
 
-# Hide what systemd-nspawn and ip write to /run from this computer.
+# Hide what systemd-nspawn and ip write to /run from the outer system.
 mkdir -p /run/systemd/nspawn
 mount -t tmpfs -o mode=0755 tmpfs /run/systemd/nspawn
 mount -t tmpfs -o mode=0755 tmpfs /run/netns
 
-# With discard, the computer gets the space of deleted files back.
+# With discard, the outer system gets the space of deleted files back.
 [ ! -e var-lib.img ] || mount -o loop,noinit_itable,discard var-lib.img var-lib
 
-# attach SOURCE TARGET [ro]: mounts a file or folder of this computer in the machine.
+# attach SOURCE TARGET [ro]: mounts a file or directory of the outer system in the machine.
 attach() {
   if [ -d "$1" ]; then
     mkdir -p "root$2"

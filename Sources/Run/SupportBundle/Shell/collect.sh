@@ -12,7 +12,7 @@ last() {
   { echo; "$@" 2>&1 || echo "($* ended with status $?)"; } | tail -c 2097152 | sed 1d
 }
 
-# show COMMAND...: prints the command and its output, if the host has the program.
+# show COMMAND...: prints the command and its output, if the host has the tool.
 show() {
   command -v "$1" >/dev/null 2>&1 || return 0
   printf '$ %s\n' "$*"
@@ -48,7 +48,7 @@ collect() {
   show ps -e -o pid,ppid,rss,stat,comm
   show getenforce
   show systemctl is-active fapolicyd.service
-  # Only the denials: other records have the arguments of programs.
+  # Only the denials: other records have the arguments of processes.
   log=/var/log/audit/audit.log
   [ ! -f $log ] || show grep -E '^(node=[^ ]* )?type=(AVC|SELINUX_ERR|FANOTIFY) ' $log | tail -n 200
   file network.txt

@@ -1,6 +1,6 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
-# Prints the settings of running programs and the modes of files, for the CIS benchmark. It only reads.
+# Prints the settings of running components and the modes of files, for the CIS benchmark. It only reads.
 
 # paths LABEL PATH...
 paths() {
