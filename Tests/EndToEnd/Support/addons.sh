@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests DNS, and adds, changes and removes objects of spec.manifests while a client looks up names.
-# Source it after checks.sh.
+# Source this file after checks.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 # with_addons LINES... writes the original spec with these lines in its `spec` mapping.

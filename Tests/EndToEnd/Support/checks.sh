@@ -102,7 +102,7 @@ on() {
   "$kubewright" lab exec -f "$topology" "$host" -- "$@"
 }
 
-# add_packages HOST 'PACKAGE...' installs from the folder $repository: lab hosts reach no archive of packages.
+# add_packages HOST 'PACKAGE...' installs from the directory $repository: lab hosts reach no archive of packages.
 add_packages() {
   tar -c -C "$repository" . | on "$1" sh -ec "mkdir /opt/packages; tar -x -C /opt/packages
     echo 'deb [trusted=yes] file:/opt/packages ./' >/etc/apt/sources.list
@@ -110,7 +110,7 @@ add_packages() {
     DEBIAN_FRONTEND=noninteractive apt-get install -qq --no-install-recommends -o Dpkg::Options::=--force-unsafe-io $2" >/dev/null
 }
 
-# lacks_programs HOST NAME...: the host has none of them in its PATH.
+# lacks_programs HOST NAME...: the host has none of these binaries in its PATH.
 lacks_programs() {
   lacks . on "$1" sh -c 'for name; do command -v "$name" || :; done' "$@"
 }
@@ -143,7 +143,7 @@ status_for() {
     --cert "$pki/certs/$1.crt" --key "$pki/keys/$1.key" "https://${servers%% *}:6443$2"
 }
 
-# is_unavailable COMMAND...: it fails, and its curl reports a refusal, a timeout or a bad certificate.
+# is_unavailable COMMAND...: COMMAND fails, and curl reports a rejected request, a timeout or a bad certificate.
 is_unavailable() { refuses 1 'curl: ' "$@" && grep -qE '^curl: \((7|22|28|35|56|60)\)' "$work/refused.log"; }
 
 writes=/api/v1/namespaces/default/configmaps

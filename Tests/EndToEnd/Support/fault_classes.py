@@ -21,7 +21,7 @@ class Fault:
     undo: str
     # A finding that has one of these words has named the component.
     names: list = field(default_factory=list)
-    # Whether it touches nothing that the cluster uses.
+    # Whether the fault touches nothing that the cluster uses.
     outside: bool = False
     # The objects that `undo` creates again.
     objects: str | None = None
@@ -123,7 +123,7 @@ def packet_filter(rng, lab):
         ]
     )
     words = f"{chain} {match} -j {rng.choice(['DROP', 'REJECT']) if table == 'filter' else 'DROP'}"
-    # The lab's own logins go on.
+    # The lab's own SSH connections keep working.
     words = words.replace(" -j", f" -m iprange ! --src-range {lab.network}.1 ! --dst-range {lab.network}.1 -j")
     inject, undo = (f"iptables -w -t {table} {option} {words}" for option in ("-I", "-D"))
     return Fault(f"add the filter {table} {chain} {match}", rng.choice(MOSTLY_WORKERS), inject, undo, outside=outside)

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Causes a fault, finds it with `status`, and follows the printed remedy. Source it after checks.sh.
+# Causes a fault, finds it with `status`, and follows the printed remedy. Source this file after checks.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 # The commands as remedies name them.
@@ -12,7 +12,7 @@ kubewright() {
 }
 kubectl() { "$programs/kubectl" --kubeconfig "$pki/../admin.conf" --cache-dir "$work/kubectl" --request-timeout 20s "$@"; }
 
-# diagnosis FILTER: the findings satisfy it, and the exit code fits them. Lab hosts share the computer's disk, so
+# diagnosis FILTER: the findings satisfy FILTER, and the exit code matches. Lab hosts share the machine's disk, so
 # advice about its space and its speed does not count.
 diagnosis() {
   kubewright status --findings -o json >"$work/all.json" && exit_code=0 || exit_code=$?

@@ -1,18 +1,18 @@
 # SPDX-License-Identifier: Apache-2.0
 # A cluster made by hand on lab hosts, with the steps of a guide for Arista switches: one CA for
 # everything, which also signs the tokens, hyperkube as systemd services, and all files in
-# /mnt/flash/k8s. It can have several control planes, whose programs use the servers on their own
+# /mnt/flash/k8s. It can have several control planes, whose components use the servers on their own
 # host. As on switches, nodes have addresses on their loopback interface, and connections come from
-# other ones. On hosts with an even number, programs read their settings from `--config` files, as
+# other ones. On hosts with an even number, components read their settings from `--config` files, as
 # in "Kubernetes the hard way". The script that sources this file sets `work` and `topology`, lists
-# the artifacts in $work/programs, and puts the folder with the programs of Kubernetes into
+# the artifacts in $work/programs, and puts the directory with the binaries of Kubernetes into
 # `kubernetes`.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 flash=/mnt/flash/k8s
 nodes=10.20.30
 
-# certify NAME COMMON-NAME ORGANIZATION [NAMES]: a key and a certificate in the present folder.
+# certify NAME COMMON-NAME ORGANIZATION [NAMES]: a key and a certificate in the current directory.
 certify() {
   request "$2" "$3" Kubernetes | cfssl gencert -ca=ca.pem -ca-key=ca-key.pem -config=ca-config.json -hostname="${4:-}" \
     -profile=kubernetes - | cfssljson -bare "$1"
@@ -31,7 +31,7 @@ access() {
   $3 use-context default
 }
 
-# is_control HOST: whether it is one of the first $controls hosts.
+# is_control HOST: whether the host is one of the first $controls hosts.
 is_control() {
   [ "${1#node-}" -le "$controls" ]
 }
@@ -73,7 +73,7 @@ resources:
 END
 }
 
-# equip HOST ALL-HOSTS...: programs, and a pod network by hand.
+# equip HOST ALL-HOSTS...: binaries, and a pod network by hand.
 equip() {
   host=$1 number=${1#node-} names='' routes=''
   shift

@@ -2,7 +2,7 @@
 # Images for lab hosts, which reach no registry.
 # shellcheck shell=sh
 
-# image NAME FOLDER [ENTRYPOINT] prints an image archive whose only layer is the folder.
+# image NAME DIRECTORY [ENTRYPOINT] prints an image archive whose only layer is the directory.
 image() {
   python3 - "$@" <<'END'
 import hashlib, io, json, sys, tarfile

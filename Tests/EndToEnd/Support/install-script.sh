@@ -105,9 +105,9 @@ check_install_script() {
   check "every file of a release has a checksum" completes_release
   check "a release needs the archives for Macs" needs_mac_archives
   check "the formula names each platform's archive and its checksum" formula_names_archives
-  check "install.sh installs the program into a new folder" installs sh
+  check "install.sh installs the binary into a new directory" installs sh
   put_former
-  check "it replaces a former program, also with BusyBox" installs busybox sh
+  check "install.sh replaces a previous binary, also with BusyBox" installs busybox sh
   check "it runs nothing if it was cut off" runs_nothing_if_cut
   sed -E 's/[0-9a-f]{64}//' "$work/install.sh" >"$work/unchecked.sh"
   check "it refuses to work without a checksum" installs_nothing "has no checksum" "$work/unchecked.sh"

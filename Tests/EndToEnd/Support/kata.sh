@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A fake of Kata Containers 3.2 for hosts without KVM. Source it after Tests/EKS/stand-in.sh.
+# A fake of Kata Containers 3.2 for hosts without KVM. Source this file after Tests/EKS/stand-in.sh.
 # The fake's shim is containerd's shim for runc. It calls Tests/Fixtures/kernel-runtime, which boots Debian's kernel in an
 # emulator for each container. Nothing of Kata itself runs.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables

@@ -5,7 +5,7 @@
 
 . Tests/EndToEnd/Support/image.sh
 
-# A script may set another release, whose programs are in the folder $release_programs.
+# A script may set another release, whose binaries are in the directory $release_programs.
 tested_version=v1.20.2 pause_image=k8s.gcr.io/pause:3.2 kubeadm_api=kubeadm.k8s.io/v1beta2 release_programs=
 # kubeadm chooses etcd's flags by this tag.
 etcd_tag=3.4.13-0
@@ -20,8 +20,8 @@ use_release() {
   ln -s "$(release "$1")"/* "$(network_plugins)"/* "$(etcd_programs)/etcd" "$release_programs"
 }
 
-# program NAME [KEY] prints the path of a program or an image archive for that release, or another KEY of it.
-# Other tests leave some in folders and mirrors, and pause images of other releases.
+# program NAME [KEY] prints the path of a binary or an image archive for that release, or another KEY of it.
+# Other tests leave some in directories and mirrors, and pause images of other releases.
 program() {
   if [ -n "$release_programs" ] && [ -x "$release_programs/$1" ]; then
     echo "$release_programs/$1"
@@ -32,7 +32,7 @@ program() {
     and (.name != "pause.tar" or .version == $pause))][-1][$key]' "$work/programs"
 }
 
-# copy ROOT FILE...: the files and their libraries, in the same folders below ROOT.
+# copy ROOT FILE...: the files and their libraries, in the same directories below ROOT.
 copy() {
   root=$1
   shift
@@ -42,12 +42,12 @@ copy() {
   done
 }
 
-# make_server_images: those that kubeadm asks for, from programs that are here.
+# make_server_images builds the images that kubeadm asks for from local binaries.
 make_server_images() {
   for name in kube-apiserver kube-controller-manager kube-scheduler kube-proxy etcd; do
     install -D -m 0755 "$(program $name)" "$work/root/$name/usr/local/bin/$name"
     mkdir "$work/root/$name/tmp"
-    # Those of conda-forge need the loader, but no library.
+    # The binaries of conda-forge need the loader, but no library.
     [ -z "$release_programs" ] || copy "$work/root/$name" /lib64/ld-linux-x86-64.so.2
   done
   # Debian's etcd needs libraries. kube-proxy calls iptables, which loads its extensions.
@@ -156,7 +156,7 @@ $routes true
 END
 }
 
-# kubeadm encrypts the CAs' keys with it while they are in the API.
+# kubeadm encrypts the CAs' keys with this key while they are in the API.
 certificate_key=$(printf '%064d' 7)
 
 # join HOST FLAGS...

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A new user's machines: a laptop and hosts with Ubuntu 24.04, which reach the stand-in internet.
+# A new user's machines: a laptop and hosts with Ubuntu 24.04, which reach the fake internet.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets $network and $version
 . Tests/Internet/internet.sh
 
@@ -21,7 +21,7 @@ saves() {
   types "mkdir -p \"\$(dirname $1)\" && cat >$1"
 }
 
-# with_served_etcd copies a spec, which then names a release of etcd that the stand-in has, and accepts its builds.
+# with_served_etcd copies a spec, which then names a release of etcd that the fake internet has, and accepts its builds.
 with_served_etcd() { sed "s/^spec:/&\n  etcd: {version: $(etcd_release)}\n  artifacts: {$(stand_in_digests)}/"; }
 
 # Every machine gets the user ubuntu. The operator's key opens all hosts, and the operator has logged in to each once.

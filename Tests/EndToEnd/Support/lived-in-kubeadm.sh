@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# A cluster of kubeadm with the settings that people add, and a reading of it that owes nothing to `adopt`.
+# A cluster of kubeadm with the settings that people add, and helpers that read those settings without `adopt`.
 # shellcheck shell=sh disable=SC2154,SC2034 # it shares variables with the script that sources it
 
 # live_in HOST: before kubeadm runs there.
@@ -57,7 +57,7 @@ apiServer:
     - {name: audit, hostPath: /var/log/own-audit, mountPath: /audit}
 controllerManager: {extraArgs: [{name: bind-address, value: 0.0.0.0}]}'
 
-# flatten PROGRAM prints each value of the JSON on standard input as `PROGRAM NAME VALUE`.
+# flatten COMPONENT prints each value of the JSON on standard input as `COMPONENT NAME VALUE`.
 flatten() {
   jq -r --arg program "$1" 'def walk($path): if type == "object" then to_entries[] as $e | $e.value | walk($path + [$e.key])
     else "\($program) \($path | join(".")) \(tojson)" end; (.kubeletconfig // .["kubeproxy.config.k8s.io"]) | walk([])'
@@ -74,7 +74,7 @@ settings_of() {
     && on "$1" sh -c 'curl -sS "$(ss -Hltn "sport = 10249" | awk "{ print \$4; exit }")/configz"' | flatten kube-proxy
 }
 
-# were_printed HOST: each setting that differs from $work/HOST.before is in a line of `adopt` about its program.
+# were_printed HOST: each setting that differs from $work/HOST.before is in a line of `adopt` about its component.
 were_printed() {
   settings_of "$1" >"$work/unsorted" && [ "$(wc -l <"$work/unsorted")" -gt 150 ] || return 1
   sort -u "$work/unsorted" | comm -3 "$work/$1.before" - | tr -d '\t' >"$work/differences"

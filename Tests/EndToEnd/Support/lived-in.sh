@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# A cluster with a past: charts, SOPS, shared state, an upgrade, a rotated key and a rotated CA. Source it after
-# workloads.sh. The script sets `network`, and `site`, the folder for the lab and the operator's files.
+# A cluster with a past: charts, SOPS, shared state, an upgrade, a rotated key and a rotated CA. Source this file after
+# workloads.sh. The script sets `network`, and `site`, the directory for the lab and the operator's files.
 #
 # Each copy of the data has its name as the word of `kept`. Backups are in $site, and snapshots in $copies on node-3.
 #   foreign    a backup and a snapshot of another cluster with the same name
@@ -120,7 +120,7 @@ create_lived_in() {
   required "the data is saved again" save recent
 }
 
-# copy_lived_in FOLDER switches the hosts off, and copies their disks and the operator's files.
+# copy_lived_in DIRECTORY switches the hosts off, and copies their disks and the operator's files.
 copy_lived_in() {
   sync
   for name in $hosts; do lab kill "$name"; done

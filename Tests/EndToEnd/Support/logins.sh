@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# An OIDC issuer, and clients that ask the API for certificates. Source it after checks.sh.
+# An OIDC issuer, and clients that ask the API for certificates. Source this file after checks.sh.
 # shellcheck shell=sh disable=SC2154,SC2034 # the script that sources this file sets and reads the variables
 
 base64url() { openssl base64 -A | tr '/+' '_-' | tr -d =; }

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests mistakes, Helm's hooks and Jobs in spec.manifests on a running cluster, and a scheduled backup.
-# Source it after checks.sh.
+# Source this file after checks.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 jobs=/apis/batch/v1/namespaces/default/jobs
@@ -31,7 +31,7 @@ job_printed() {
 
 lacks_job() { api GET $jobs | satisfies --arg name "$1" '.items | all(.metadata.name != $name)'; }
 
-# check_manifests needs a spec without manifests, and leaves it as it was.
+# check_manifests needs a spec without manifests, and leaves the spec unchanged.
 check_manifests() {
   cp "$spec" "$work/without-manifests.yaml"
   mkdir "$work/manifests"
@@ -68,10 +68,10 @@ check_manifests() {
   rm -r "$work/manifests"
 }
 
-# check_read_only_backup makes a backup as a hardened timer does, to which the state folder is read-only.
+# check_read_only_backup makes a backup as a hardened timer does, to which the state directory is read-only.
 check_read_only_backup() {
   echo 'correct horse' >"$work/read-only.passphrase"
-  check "backup works in a read-only folder" unshare --mount sh -c 'mount --bind -o ro "$0" "$0" && exec "$@"' \
+  check "backup works in a read-only directory" unshare --mount sh -c 'mount --bind -o ro "$0" "$0" && exec "$@"' \
     "$(cd "$(dirname "$spec")" && pwd)/.kubewright" \
     "$kubewright" backup -f "$spec" --passphrase-file "$work/read-only.passphrase" -o "$work/read-only.backup"
 }

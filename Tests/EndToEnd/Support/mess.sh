@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Makes a cluster as untidy as one that people have used for a year. Source it after checks.sh and workloads.sh.
+# Makes a cluster as untidy as one that people have used for a year. Source this file after checks.sh and workloads.sh.
 # The spec must have `manifests: [apps]`, and the hosts node-1 and node-2.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests two charts in one namespace: one leaves with a privileged hook, and others scale the one that stays.
-# The scenario charts sources it after checks.sh.
+# The scenario charts sources this file after checks.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 # small_chart NAME writes a chart with the template on standard input.

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Shared by the scenarios with kube-router and flannel. Source it after checks.sh.
+# Shared by the scenarios with kube-router and flannel. Source this file after checks.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 spec=$work/cluster.yaml
@@ -10,9 +10,9 @@ finish() {
   rm -rf "$work"
 }
 
-# need_programs NAME...: no distribution of the lab has them.
+# need_programs NAME...: no distribution of the lab has these binaries.
 need_programs() {
-  [ -n "${KUBEWRIGHT_NETWORK:-}" ] || skip "KUBEWRIGHT_NETWORK names no folder with the programs $*"
+  [ -n "${KUBEWRIGHT_NETWORK:-}" ] || skip "KUBEWRIGHT_NETWORK names no directory with the binaries $*"
   for file; do
     [ -f "$KUBEWRIGHT_NETWORK/$file" ] || { echo "$KUBEWRIGHT_NETWORK has no $file" >&2; exit 64; }
   done

@@ -6,7 +6,7 @@ root=$work/root
 group=kubewright-old-$$
 container=
 
-# mount_old_host mounts the system at $root. It stays in the cache, without our changes.
+# mount_old_host mounts the system at $root. The file system stays in the cache, without our changes.
 mount_old_host() {
   clean=$KUBEWRIGHT_CACHE/ubuntu/xenial
   if [ ! -d "$clean" ]; then

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# A real Prometheus in a pod, which finds its targets as the ServiceMonitors of kube-prometheus-stack do. Source it
-# after checks.sh.
+# A real Prometheus in a pod, which finds its targets as the ServiceMonitors of kube-prometheus-stack do. Source this
+# file after checks.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 # scrape_job JOB SCHEME RELEASE prints what prometheus-operator makes of the chart's ServiceMonitor.
@@ -15,7 +15,7 @@ scrape_job() {
         {source_labels: ["__meta_kubernetes_service_label_jobLabel"], target_label: "job"}]}'
 }
 
-# prometheus_objects HOST RELEASE prints the pod and what it needs. The program is a file of the host.
+# prometheus_objects HOST RELEASE prints the pod and its dependencies. The binary is a file on the host.
 prometheus_objects() {
   {
     scrape_job kube-etcd http "$2"

@@ -17,7 +17,7 @@ from fault_classes import CLASSES, HOSTS, WORKERS
 # A healthy lab passes the probe in under 15 s.
 PROBE_SECONDS = 40
 MOST_REMEDIES = 4
-# These only read, or need a decision that the advice leaves to the user.
+# These commands only read, or need a decision that the advice leaves to the user.
 NOT_FOLLOWED = re.compile(
     r"kubewright (logs|verify|status|plan|support-bundle|reset|restore)|kubectl (get|logs|describe|edit)|\b(HOST|BACKUP)\b"
 )

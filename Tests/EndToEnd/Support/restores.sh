@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Runs, answers and kills restores, and shows what they have changed. Source it after lived-in.sh.
+# Runs, answers and kills restores, and shows what they have changed. Source this file after lived-in.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 # The output of the last restore.
@@ -23,14 +23,14 @@ from() {
   esac
 }
 
-# printed PATTERN...: the last restore has printed each of them.
+# printed PATTERN...: the last restore has printed each pattern.
 printed() {
   for pattern; do
     grep -qE -- "$pattern" "$output_file" || { cat "$output_file"; echo "not printed: $pattern"; return 1; }
   done
 }
 
-# printed_in_order TEXT...: each first appears after the one before it.
+# printed_in_order TEXT...: each text first appears after the preceding text.
 printed_in_order() {
   printf '%s\n' "$@" >"$work/order"
   grep -oF -f "$work/order" "$output_file" | awk '!seen[$0]++' | same_files "$work/order" -
@@ -96,7 +96,7 @@ processes() (
 # lose their lease and restart.
 running() { processes "$hosts" etcd kube-apiserver kubelet kube-proxy containerd && snapshots; }
 
-# stops_nothing COMMAND...: it succeeds, and the hosts have the same processes and snapshots afterwards.
+# stops_nothing COMMAND...: COMMAND succeeds, and the hosts have the same processes and snapshots afterwards.
 stops_nothing() {
   running >"$work/running" && "$@" && running | same_files "$work/running" -
 }
@@ -120,7 +120,7 @@ has_no_work_folders() {
 
 operators_files() { { find "$operator" && find "$pki" "$state/state.json" -type f -exec sha256sum {} +; } | sort; }
 
-# leaves_nothing COMMAND...: it also leaves no files, and changes neither keys nor the record.
+# leaves_nothing COMMAND...: COMMAND also leaves no files, and changes neither keys nor the record.
 leaves_nothing() {
   operators_files >"$work/files" && stops_nothing "$@" && has_no_work_folders \
     && operators_files | same_files "$work/files" -

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # Tests a chart whose pods are refused, and a pod network that does not replace kube-proxy.
-# The scenario charts sources it after checks.sh.
+# The scenario charts sources this file after checks.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 # with_agent KEYS adds a chart with a pod on the host's network to the spec in $work/plain.yaml.
@@ -55,9 +55,9 @@ kube_proxy_is_missed() {
   check "the plan shows the wait for services" refuses 0 "services work without kube-proxy" "$kubewright" plan -f "$spec"
   check "up stops if nothing replaces kube-proxy" refuses 1 "to bring kube-proxy back" up --timeout 15
   check "so does the next one" refuses 1 "to bring kube-proxy back" up --timeout 15
-  check "--no-verify goes on, with a warning" refuses 0 "does not check that services work" impatient_up
+  check "--no-verify continues, with a warning" refuses 0 "does not check that services work" impatient_up
   check "no check is pending after that" lacks uncheckedServices cat "$work"/.kubewright/*/state.json
   cp "$work/plain.yaml" "$spec"
-  check "the former mode brings services back" up
+  check "the previous mode brings services back" up
   on node-1 ip route del "$cluster_ip" dev eth0
 }

@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Shared by the scenarios with lab switches. Source it after checks.sh.
+# Shared by the scenarios with lab switches. Source this file after checks.sh.
 # shellcheck shell=sh disable=SC2154 # the script that sources this file sets the variables
 
 # in_switch HOST COMMAND... runs COMMAND beside the switch's services; the login may be in a management VRF.
@@ -9,7 +9,7 @@ in_switch() {
   on "$host" nsenter -t 1 -m -n "$@"
 }
 
-# rules_come_first HOST: the cluster's chains are in force, before those of EOS.
+# rules_come_first HOST: the cluster's chains are in force, before the chains of EOS.
 rules_come_first() {
   in_switch "$1" sh -ec 'iptables -w -S INPUT | grep -e KUBEWRIGHT-INPUT -e EOS_INPUT | head -n 1 | grep KUBEWRIGHT
     iptables -w -S FORWARD | grep -e KUBEWRIGHT-FORWARD -e EOS_FORWARD | head -n 1 | grep KUBEWRIGHT'

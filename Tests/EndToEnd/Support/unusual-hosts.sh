@@ -1,9 +1,9 @@
 # SPDX-License-Identifier: Apache-2.0
-# A worker with settings that have broken other installers, and that must work. Source it after checks.sh.
+# A worker with settings that have broken other installers, and that must work. Source this file after checks.sh.
 # shellcheck shell=sh
 
-# make_unusual HOST, before the first `up`: capital letters in its name, no localhost, umask 077 for logins,
-# noexec on /var/lib and /tmp, and the kubelet's folder behind a link. The mounts last until it reboots.
+# make_unusual HOST, before the first `up`: capital letters in its name, no localhost, umask 077 for login shells,
+# noexec on /var/lib and /tmp, and the kubelet's directory behind a link. The mounts last until the host reboots.
 make_unusual() {
   on "$1" sh -ec 'hostname "My-Server-$(hostname)"
     hosts=$(grep -v localhost /etc/hosts || :)
@@ -15,7 +15,7 @@ make_unusual() {
     ln -s disk/kubelet /var/lib/kubelet'
 }
 
-# check_unusual HOST, after it: the host is a ready node under its name in the spec, and has kept all of that.
+# check_unusual HOST, after `up`: the host is a ready node under its name in the spec, and has kept those settings.
 check_unusual() {
   api GET "/api/v1/nodes/$1" | satisfies '.status.conditions[] | select(.type == "Ready") | .status == "True"' || return 1
   on "$1" sh -exc 'hostname | grep ^My-Server-

@@ -1,5 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# Workloads and clients that show what users of a cluster see during an upgrade or a restore. Source it after checks.sh.
+# Workloads and clients that show what users of a cluster see during an upgrade or a restore. Source this file after
+# checks.sh.
 # shellcheck shell=sh disable=SC2154,SC2034 # the script that sources this file sets the variables, and api reads them
 
 # deploy NAME REPLICAS: a web server with a service, and a budget that wants all replicas but one.
@@ -50,7 +51,7 @@ ask_service() {
   done' "$address"
 }
 
-# never_failed FILE [COUNT]: it has more than COUNT answers, and all are good.
+# never_failed FILE [COUNT]: the file has more than COUNT answers, and all are good.
 never_failed() {
   sort "$1" | uniq -c
   [ "$(wc -l <"$1")" -gt "${2:-100}" ] && finds_nothing grep -q failed "$1"
@@ -65,7 +66,7 @@ finishes() {
   return 1
 }
 
-# nodes_are VERSION: all nodes run it, and take pods.
+# nodes_are VERSION: all nodes run VERSION, and accept pods.
 nodes_are() {
   api GET /api/v1/nodes | satisfies --arg version "$1" \
     '.items | length > 0 and all(.status.nodeInfo.kubeletVersion == $version and (.spec.unschedulable | not))'
