@@ -23,7 +23,7 @@ package enum Addons {
     hasForeignDNS: Bool = false
   ) throws -> [APIObject] {
     var cluster: ClusterSpec = context.cluster
-    // Without workers, there are no pods that need DNS.
+    // Without workers, no pods need DNS.
     if hasForeignDNS || cluster.hosts(with: .worker).isEmpty {
       cluster.addons.dns.type = DNSType.none
     }
@@ -70,9 +70,9 @@ package enum Addons {
     secret.name == "metrics-server" && secret.namespace == "kube-system" && secret.release.isEmpty
   }
 
-  /// Returns the images in the objects of all add-ons in the spec, without asking any host.
+  /// Returns the images that the spec's add-ons use, without querying any host.
   ///
-  /// The shell image is not among them, because it depends on what the nodes have.
+  /// The shell image is not included, because it depends on which images the nodes have.
   package static func images(of cluster: ClusterSpec) throws -> Set<String> {
     let blank = Credential(certificate: "", key: Sensitive(""))
     let leaves = Dictionary(PKIProfile.leaves(for: cluster).map { ($0.name, blank) }) { $1 }

@@ -6,8 +6,9 @@ import Values
 
 /// Services for the metrics of the components that run on hosts, and not as pods.
 ///
-/// The ServiceMonitors of kube-prometheus-stack select them by their labels. Prometheus reads
-/// Endpoints unless `serviceDiscoveryRole` says otherwise, so there are both kinds of address lists.
+/// The ServiceMonitors of kube-prometheus-stack select these Services by label. Prometheus reads
+/// Endpoints unless `serviceDiscoveryRole` says otherwise, so both Endpoints and EndpointSlices are
+/// rendered.
 ///
 /// Source: prometheus-community/helm-charts, templates/exporters of kube-prometheus-stack 88.5.3.
 enum ComponentMetrics {

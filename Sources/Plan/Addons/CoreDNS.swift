@@ -29,7 +29,8 @@ enum CoreDNS {
       "revision": .string(revision.short),
       "replicas": .integer(replicas),
       "hasSeveralReplicas": .bool(!isAlone),
-      // A restart in the same revision must free a node if the other nodes are cordoned or down.
+      // A restart within the same revision must stop an old pod first if the other nodes are
+      // cordoned or down.
       "maxUnavailable": .integer(isAlone ? 0 : 1),
       "avoidsNodes": .bool(!avoided.isEmpty),
       "avoidedNodes": .strings(avoided),

@@ -26,7 +26,7 @@ enum LocalPath {
         ],
         // The helper must run wherever the volume's pod may run, and on nodes whose disks are full.
         "tolerations": [["operator": "Exists"]],
-        // SELinux does not let other types write to directories of the node.
+        // SELinux does not let other process types write to the node's directories.
         "securityContext": ["seLinuxOptions": ["type": "spc_t"]],
       ],
     ]

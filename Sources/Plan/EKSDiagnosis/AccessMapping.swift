@@ -11,7 +11,7 @@ package struct AccessMapping: Sendable, Equatable {
     case hybridNode
     case administrator
 
-    /// The type of a node's access entry; nil for the type that people have.
+    /// The type of a node's access entry; nil for the standard type, which human users have.
     var entryType: String? {
       switch self {
       case .node: "EC2_LINUX"
@@ -79,7 +79,7 @@ package struct AccessMapping: Sendable, Equatable {
       + commands.joined(separator: "\n")
   }
 
-  /// Returns the command that gives an access entry the rights of an administrator.
+  /// Returns the command that gives an access entry administrator permissions.
   package func policyCommand(_ arn: String, partition: some StringProtocol) -> String {
     command(
       "associate-access-policy",

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// The operator's data about a host that should join.
+/// What the operator's machine knows about a host that should join.
 package struct JoinExpectations: Sendable, Equatable {
   /// The host's name in the spec.
   package var host: String
@@ -23,12 +23,12 @@ package struct JoinExpectations: Sendable, Equatable {
 
 /// Explains why a host does not join its EKS cluster, from the results of a probe.
 package enum JoinDiagnosis {
-  /// Returns the broken links in the order of the chain.
+  /// Returns the failed links between the host and a Ready node, in dependency order.
   ///
   /// The list is empty if the node is Ready, or if nothing is wrong.
   ///
-  /// Errors that follow from another one are left out: a host without DNS has no error about the
-  /// API.
+  /// Errors that another error causes are omitted: for example, a host without DNS gets no error
+  /// about the API.
   package static func findings(
     _ evidence: JoinEvidence,
     _ expected: JoinExpectations
@@ -44,7 +44,7 @@ package enum JoinDiagnosis {
 
   /// Returns why the cluster does not accept the host's AWS credentials; none if it does.
   ///
-  /// A kubelet may still work then: it uses a token until that expires.
+  /// The kubelet may still work in that case, because it uses its token until the token expires.
   package static func rejections(
     _ evidence: JoinEvidence,
     _ expected: JoinExpectations

@@ -5,7 +5,7 @@ package import Values
 /// The results of a join probe; each text is one line and safe to print.
 package struct JoinEvidence: Sendable, Equatable {
   package enum Resolution: Sendable, Equatable {
-    /// The host has no tool for lookups.
+    /// The host has no DNS lookup tool.
     case unknown
     /// The endpoint is an IP address.
     case notNeeded
@@ -49,16 +49,16 @@ package struct JoinEvidence: Sendable, Equatable {
     package var expiration: Timestamp?
     package var token = Token.none
 
-    /// Whether the time limit ended the command.
+    /// Whether the command timed out.
     package var timedOut: Bool { [124, 137, 143].contains(exitCode) }
   }
 
-  /// The response of STS to the token's request.
+  /// The STS response to the presigned request in the token.
   package struct Identity: Sendable, Equatable {
     package var exitCode: Int
     package var status: Int
     package var arn: CallerARN?
-    /// The error code of STS, such as ExpiredToken.
+    /// The STS error code, such as ExpiredToken.
     package var code = ""
     package var message = ""
   }

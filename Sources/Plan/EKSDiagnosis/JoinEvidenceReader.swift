@@ -173,7 +173,7 @@ private struct JoinEvidenceReader {
     return answer
   }
 
-  /// Reads the response of STS: JSON if the request asks for it, else XML.
+  /// Parses the STS response, which is JSON if the request asks for JSON, and XML otherwise.
   ///
   /// A proxy may return either.
   private static func identity(
@@ -200,7 +200,7 @@ private struct JoinEvidenceReader {
     return String(body[start.upperBound...].prefix { $0 != "<" })
   }
 
-  /// Reads a member of JSON that is incomplete, because the probe cut off a secret.
+  /// Extracts a member from JSON that the probe has truncated to drop a secret.
   private static func jsonMember(_ name: String, of body: String) -> String? {
     guard let start = body.ranges(of: "\"\(name)\":").first else { return nil }
     let rest = body[start.upperBound...].drop { $0 != "\"" }.dropFirst()

@@ -2,7 +2,7 @@
 
 import Values
 
-/// Finds out on a host why it does not join its EKS cluster, with a script that changes nothing.
+/// A read-only script that finds out why a host does not join its EKS cluster.
 ///
 /// The script checks each link that a kubelet needs: the endpoint's name, port and certificate, the
 /// clock, the credential command, the responses of STS and the API to its token, and the node's
@@ -54,7 +54,7 @@ package struct JoinProbe: Sendable, Equatable {
     self.cniDirectory = cniDirectory
   }
 
-  /// The maximum duration of the script: the sum of its time limits.
+  /// The maximum duration of the script: the sum of its timeouts.
   package static let longest = Duration.seconds(150)
 
   /// An API path that does not exist; the API's access error contains the user's name, in all
@@ -115,7 +115,7 @@ package struct JoinProbe: Sendable, Equatable {
   static let tools = Shell.library(PackageResources.tools_sh)
   static let network = Shell.library(PackageResources.network_sh)
 
-  /// Checks the name of an environment variable, because the script assigns it.
+  /// Validates an environment variable name, because the script uses it in an assignment.
   private static func isName(_ text: String) -> Bool {
     guard let first = text.utf8.first, !(48...57).contains(first) else { return false }
     return text.utf8.allSatisfy {

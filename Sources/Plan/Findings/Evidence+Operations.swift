@@ -2,7 +2,7 @@
 
 import Values
 
-/// Lists unfinished operations before the faults, and hides faults that are only their pending
+/// Lists unfinished operations before the faults, and hides faults that only reflect their pending
 /// work.
 extension Evidence {
   static let runningRule: String = "operation-running"
@@ -85,7 +85,7 @@ extension Evidence {
   private static let manual: Set<String> = [
     ClockSkew.name, DiskFull.name, DiskReadOnly.name, DiskMissing.name,
   ]
-  /// The rules for faults of machines, on which a restore can fail.
+  /// The rules for machine faults that can make a restore fail.
   private static let blockers: Set<String> = manual.union([
     HostUnreachable.name, AddressLost.name, MemoryLow.name,
   ])

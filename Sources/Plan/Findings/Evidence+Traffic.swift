@@ -18,7 +18,7 @@ extension Evidence {
     return finding.severity == .broken && (waitsForPeer || Self.trafficRules.contains(finding.rule))
   }
 
-  /// The hosts at the other ends of connections that fail.
+  /// The peer hosts of the failing connections.
   var pathEnds: [String] {
     let failed: [String] = probes.filter { !$0.works }.flatMap { [$0.source, $0.host] }
       .compactMap(\.self)

@@ -10,7 +10,7 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     case advice
   }
 
-  /// The name of the rule that has found it.
+  /// The name of the rule that produced the finding.
   package internal(set) var rule = ""
   package let severity: Severity
   /// nil for the cluster as a whole.
@@ -67,8 +67,8 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     self.init(severity, subject, failure.what, evidence: why, remedies: [failure.remedy])
   }
 
-  /// Keeps both ends of a long line, because error messages put the subject first and the cause
-  /// last.
+  /// Truncates a long line in the middle, because error messages put the subject first and the
+  /// cause last.
   static func line(_ text: some StringProtocol) -> String {
     TerminalText.escape(text.count <= 320 ? "\(text)" : "\(text.prefix(120))…\(text.suffix(199))")
   }
@@ -89,10 +89,11 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
 extension [Finding] {
   package var isBroken: Bool { contains { $0.severity == .broken } }
 
-  /// Each finding after an empty line.
+  /// The findings as text, each preceded by an empty line.
   package var text: String { map { "\n\($0)\n" }.joined() }
 
-  /// Returns the findings that explain a failed run, without evidence that its `error` has already.
+  /// Returns the findings that explain a failed run, omitting evidence that `error` already
+  /// contains.
   ///
   /// A run that stops halfway leaves unfinished work, which is not a cause. Advice counts only if
   /// nothing is broken.

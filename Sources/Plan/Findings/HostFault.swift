@@ -4,7 +4,7 @@
 package struct HostFault: Sendable, Equatable {
   package let rule: String
   package let what: String
-  /// The part that is broken, by a name that the state directory keeps.
+  /// The name of the broken part, as stored in the state directory.
   package let part: String
   /// The broken part, and all parts that may fail because of it.
   package let parts: [String]

@@ -9,7 +9,7 @@ struct KnownError {
   let texts: [String]
   let remedy: String
 
-  /// The messages for a damaged file from bbolt, the database of etcd and containerd.
+  /// The messages that bbolt, the database of etcd and containerd, prints for a corrupt file.
   static let ofDatabase = [
     "freepages: failed", "invalid database", "invalid freelist", "invalid page type",
     "checksum error", "file size too small", "Page expected to be", "(in go.etcd.io/bbolt.",
@@ -41,7 +41,7 @@ struct KnownError {
     Self(
       unit: "containerd.service",
       texts: ofDatabase,
-      remedy: "its database is damaged, which has only images and containers: reboot the host if "
+      remedy: "its database is damaged (it holds only images and containers): reboot the host if "
         + "pods still run there; then run `systemctl stop kubelet containerd && mv "
         + "/var/lib/containerd /var/lib/containerd.damaged-$(date +%s) && rm -rf "
         + "/var/lib/cni/networks` there, and \(Remedies.up)"
@@ -52,7 +52,7 @@ struct KnownError {
     ),
     Self(
       texts: ["no IP addresses available in range"],
-      remedy: "free the addresses that no pod has: on the host, run `systemctl stop kubelet; "
+      remedy: "release the unused pod addresses: on the host, run `systemctl stop kubelet; "
         + "pods=$(cat /proc/mounts /proc/[0-9]*/cgroup | grep -Eo '[0-9a-f]{64}'); "
         + "for file in /var/lib/cni/networks/*/[0-9a-f]*; do [ -s $file ] && echo $pods "
         + "| grep -qF $(head -c 64 $file) || rm $file; done; systemctl start kubelet`"

@@ -34,7 +34,7 @@ package struct RecoveryReadiness: Sendable, Equatable {
 
   package let snapshot: LastEvent
   package let offHosts: LastEvent
-  /// Whether the newest copy off the hosts has the credentials; nil if none is known.
+  /// Whether the newest off-host copy includes the credentials; nil if no copy is known.
   package let copyHasKeys: Bool?
   /// When the last backup was made.
   ///
@@ -67,7 +67,7 @@ package struct RecoveryReadiness: Sendable, Equatable {
       }
     }
     let absent: LastEvent = members.contains { $0.sample == nil } ? .unknown : .never
-    // The scripts of earlier versions leave no marker when they copy.
+    // The scripts of earlier Kubewright versions leave no marker when they copy a snapshot.
     let mayBeOld: Bool = members.contains {
       $0.sample?.snapshot != nil && $0.sample?.lastCopy == nil
     }
@@ -83,7 +83,7 @@ package struct RecoveryReadiness: Sendable, Equatable {
     self.now = now
   }
 
-  /// One line for people.
+  /// A one-line, human-readable summary.
   package var text: String {
     let content: String = copyHasKeys.map { $0 ? ", with keys" : ", without keys" } ?? ""
     let outlook: String =

@@ -3,7 +3,7 @@
 import Facts
 import Spec
 
-/// The remedies that several rules have.
+/// The remedies that several rules share.
 enum Remedies {
   static let up = "run `kubewright up`"
   static let rejoin = "\(up), which copies the data from the other members"

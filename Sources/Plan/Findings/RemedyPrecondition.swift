@@ -51,7 +51,7 @@ extension Evidence {
     }
   }
 
-  /// Removes the remedies whose premise the evidence contradicts.
+  /// Removes the remedies whose precondition the evidence contradicts.
   func checkingRemedies(of found: Finding) -> Finding {
     var finding: Finding = found
     for remedy in found.remedies {
@@ -75,7 +75,7 @@ extension Evidence {
       return planned?.reach(finding.subject) == false
         ? .refuted(why: "the plan of `up` has no change that repairs it") : .plausible
     case .kubeletPortIsClosed:
-      // The API server passes on the kubelet's status, and reports a closed port with 5xx.
+      // The API server relays the kubelet's HTTP status, and reports a closed port with 5xx.
       return host?.node?.proxyError?.kind.isAccessDenied == true
         ? .refuted(why: "the kubelet answers, so its port is open") : .plausible
     case .machineIsDown:

@@ -7,7 +7,7 @@ protocol Rule {
   static func findings(in evidence: Evidence) -> [Finding]
 }
 
-/// A rule for each host that answers.
+/// A rule that is evaluated for each reachable host.
 protocol HostRule: Rule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]

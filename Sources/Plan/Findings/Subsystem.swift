@@ -9,7 +9,7 @@ enum Subsystem: Sendable, Hashable {
   /// The credentials that this machine needs to access the cluster.
   case keys
   case host(String)
-  /// A setting or a resource of a host, on which no other part depends as a rule.
+  /// A host's setting or resource, which other parts normally do not depend on.
   case machine(String, what: String)
   case service(binary: String, String)
   case etcd
@@ -22,12 +22,12 @@ enum Subsystem: Sendable, Hashable {
   case pressure(String, condition: String)
   /// Whether pods start and work on a node.
   case pods(String)
-  /// Whether pods are created and get a node.
+  /// Whether pods are created and scheduled.
   case scheduling
   case leader(binary: String)
   /// An object in the API, by its kind and name.
   case object(title: String)
-  /// The list of all kinds, which the deletion of a namespace needs.
+  /// API discovery, which namespace deletion needs.
   case discovery
 
   var host: String? {

@@ -9,7 +9,7 @@ import Resources
 package import Spec
 package import Values
 
-/// All objects that the API should have, with the charts as they were rendered for one plan.
+/// All objects that the API should have, including the charts as rendered for one plan.
 package struct DesiredObjects: Sendable {
   /// The objects of the stage `objects`.
   var own: [APIObject] = []
@@ -20,7 +20,7 @@ package struct DesiredObjects: Sendable {
   package let method: ApplyMethod
   /// The minor of the spec.
   package var minor: Minor?
-  /// Whether our own kube-proxies replace those of kubeadm.
+  /// Whether Kubewright's kube-proxy services replace kubeadm's kube-proxy.
   package var replacesProxy = false
   /// Whether objects that have left the spec are kept.
   ///
@@ -34,7 +34,7 @@ package struct DesiredObjects: Sendable {
   package var releases: [Release] { order.charts.map(\.release) }
   private var hooks: [Hook] { releases.flatMap { $0.hooksBefore + $0.hooksAfter } }
 
-  /// Covers the objects that are `chosen`; with `prunes`, also those to remove.
+  /// Returns a scope for the `chosen` objects; with `prunes`, it includes the objects to remove.
   package func scope(prunes: Bool, only chosen: Set<String>?) -> ComparisonScope {
     var pruning = pruning
     if !prunes, case .now = pruning { pruning = .later }
@@ -51,7 +51,8 @@ package struct DesiredObjects: Sendable {
     )
   }
 
-  /// How many leading charts were rendered against the live cluster, and are not just predictions.
+  /// How many charts at the start of the list were rendered against the live cluster, not
+  /// predicted.
   package var readyCharts: Int { releases.prefix { !$0.isForecast }.count }
 
   /// Leaves out the add-ons, manifests and charts that the API server rejects.
@@ -152,7 +153,7 @@ package struct DesiredObjects: Sendable {
     ]
   }
 
-  /// The lines of the plan while the API is down, and cannot tell which Jobs and hooks have run.
+  /// The plan's lines while the API is down, when it is unknown which Jobs and hooks have run.
   package func repairs(before charts: [ChartSpec]) -> [Stage: [ObjectChange]] {
     let known = creations.mapValues { $0.filter { $0.turn != .nextPlan } }
     var changes = known.mapValues { changes in

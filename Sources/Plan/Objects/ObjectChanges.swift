@@ -53,7 +53,7 @@ extension ChartOrder {
 }
 
 extension [ObjectChange] {
-  /// Moves the removal of an object right before the change of its successor.
+  /// Moves an object's removal to just before the change of the object that replaces it.
   mutating func remove(_ identity: String, before successor: String, whichNeeds resource: String) {
     guard let from = firstIndex(where: { $0.identity == identity && $0.action == .remove }),
       let place = firstIndex(where: { $0.identity == successor }), place < from
@@ -109,7 +109,7 @@ extension ObjectChange {
     return change
   }
 
-  /// The difference of two objects as YAML, without secrets.
+  /// The diff between two objects as YAML, without secrets.
   static func diff(of object: APIObject, from old: JSONValue?, to new: JSONValue) -> String? {
     let (old, new) = ObjectText.shown(object, from: old, to: new)
     return UnifiedDiff.text(

@@ -15,7 +15,7 @@ package struct ObjectComparison: Sendable {
   package struct Pending: Sendable {
     package enum Step: Sendable {
       case apply
-      /// Deletes the object first, because a Job cannot change.
+      /// Deletes the object first, because a Job is immutable.
       case replace
       /// Only records a Job that has run.
       case record
@@ -25,7 +25,7 @@ package struct ObjectComparison: Sendable {
     package var path: String
     package var change: ObjectChange
     package var step = Step.apply
-    /// The names of the claims that a StatefulSet deletes, because it shrinks.
+    /// The names of the claims that a StatefulSet deletes when it scales down.
     var lostClaims: [String]
 
     package init(object: APIObject, path: String, change: ObjectChange, lostClaims: [String] = []) {
@@ -38,7 +38,7 @@ package struct ObjectComparison: Sendable {
 
   package private(set) var pending: [Stage: [Pending]] = [:]
   package private(set) var removals: [ObjectRemoval] = []
-  /// The kinds whose removals are not known.
+  /// The kinds that cannot be listed, so their removals are unknown.
   package private(set) var unreadable: [UnreadableKind] = []
   private var sharedClaims: Set<String> = []
   package private(set) var warnings: [String] = []
@@ -72,7 +72,7 @@ package struct ObjectComparison: Sendable {
 
   /// `outcomes` has one entry for each of the scope's objects.
   ///
-  /// `tooNew` has those of `schemaErrors` that an API server older than the spec has rejected.
+  /// `tooNew` is the subset of `schemaErrors` that an API server older than the spec rejected.
   package init(
     _ scope: ComparisonScope,
     outcomes: [ObjectDryRun.Outcome],
@@ -128,7 +128,7 @@ package struct ObjectComparison: Sendable {
     }
   }
 
-  /// The removals that wait for no rollout: revocations, and what may keep new pods from starting.
+  /// The removals that do not wait for a rollout: revocations, and objects that may block new pods.
   var urgentRemovals: Set<String> {
     let revocations: [ObjectChange] = removals.map(\.change).filter {
       SharedKeys.revokes($0) || $0.name == PublishedAuthorities.title
@@ -140,7 +140,7 @@ package struct ObjectComparison: Sendable {
 
   /// The objects that may be deleted early.
   ///
-  /// Those of a chart with pre-delete hooks may not, because the hooks may need any of them.
+  /// Objects of a chart with pre-delete hooks are excluded, because the hooks may need any of them.
   private var movable: [APIObject] {
     let hooked: [String] = chartRemoval.due.filter { $0.event == .before && !$0.hooks.isEmpty }.map(
       \.chart.release
@@ -180,7 +180,7 @@ package struct ObjectComparison: Sendable {
     }
   }
 
-  /// Adds the warnings of the dry runs about objects that change.
+  /// Adds the dry-run warnings about objects that change.
   package mutating func add(_ found: [ServerWarnings]) {
     let changing: [Pending] = pending.values.flatMap { $0 }
     warnings += found.compactMap { $0.message(among: changing) }
@@ -196,7 +196,7 @@ package struct ObjectComparison: Sendable {
     warnings += found
   }
 
-  /// Removes the kube-proxy that kubeadm runs in pods, because every host has its own now.
+  /// Removes kubeadm's kube-proxy DaemonSet, because every host now runs kube-proxy as a service.
   package mutating func removeKubeadmProxy(_ found: JSONValue?, at path: String) {
     guard let found, found["metadata"]?["deletionTimestamp"] == nil,
       found["spec"]?["selector"]?["matchLabels"]?["k8s-app"]?.string == "kube-proxy"

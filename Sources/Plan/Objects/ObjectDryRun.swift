@@ -55,7 +55,7 @@ package struct ObjectDryRun: Sendable {
 
   package mutating func note(present: JSONValue?) {
     self.present = present
-    // Jobs do not take on live fields, because the record of a Job's run needs its rendered
+    // Live fields are not copied into Jobs, because the record of a Job's run needs its rendered
     // content.
     guard let present, run == nil else { return }
     rendered = object
@@ -138,7 +138,7 @@ package struct ObjectDryRun: Sendable {
     return .pending(record)
   }
 
-  /// If the object would be valid as a new one, the update changes a field that is immutable.
+  /// If the object would be valid as a new object, the update must be changing an immutable field.
   private func refusedUpdate(
     _ refusal: ApplyResult.Rejection,
     creation other: ApplyResult.Rejection?
@@ -169,7 +169,7 @@ package struct ObjectDryRun: Sendable {
     if object.kind == "PersistentVolumeClaim", field.hasPrefix("spec.resources"),
       let size = present?["spec"]?["resources"]?["requests"]?["storage"]?.string
     {
-      return "a claim cannot shrink: request its present size, \(TerminalText.escape(size))"
+      return "a claim cannot shrink: request its current size, \(TerminalText.escape(size))"
     }
     let loss: String =
       object.groupKind.holdsOthersData ? ", which deletes all that it contains," : ""
@@ -200,7 +200,7 @@ package struct ObjectDryRun: Sendable {
     return replacement
   }
 
-  /// `after` is nil if the API server has not said what the object would become.
+  /// `after` is nil if no dry run has returned the resulting object.
   private func pending(_ summary: String? = nil, after: JSONValue? = nil)
     -> ObjectComparison.Pending
   {

@@ -21,13 +21,13 @@ package struct SkippedObjects: Sendable {
 
   package init() {}
 
-  /// Returns the names of the namespaces that could hold objects back.
+  /// Returns the names of the namespaces that could cause objects to be skipped.
   package static func namespaces(of order: ChartOrder) -> [String] {
     let all = order.objects + order.charts.flatMap(\.release.everything)
     return Set(all.compactMap(Self.namespace)).subtracting(Self.permanent).sorted()
   }
 
-  /// `live` has these namespaces in the same order, and nil for a missing one.
+  /// `live` lists these namespaces in the same order, with nil for a missing namespace.
   package init(_ order: ChartOrder, live: [JSONValue?]) {
     for case (let name, let namespace?) in zip(Self.namespaces(of: order), live)
     where namespace["metadata"]?["deletionTimestamp"]?.string != nil {
@@ -43,7 +43,7 @@ package struct SkippedObjects: Sendable {
     )
   }
 
-  /// Returns the titles of the newly held charts and objects, charts first.
+  /// Returns the titles of the newly skipped charts and objects, charts first.
   private mutating func hold(in order: ChartOrder, where isHeld: (APIObject) -> Bool) -> [String] {
     var objects: [APIObject] = order.objects.filter(isHeld)
     var charts: [String] = []

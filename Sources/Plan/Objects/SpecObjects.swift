@@ -12,7 +12,7 @@ import Resources
 package import Spec
 package import Values
 
-/// Derives the desired objects and nodes from the spec, the hosts, and a few answers of the API.
+/// Derives the desired objects and nodes from the spec, the hosts, and a few values from the API.
 package struct SpecObjects: Sendable {
   /// The values read from the API.
   ///
@@ -28,9 +28,9 @@ package struct SpecObjects: Sendable {
   package let nodes: NodePlanner
   /// nil for an EKS cluster, which has its own add-ons.
   private let addons: AddonContext?
-  /// Whether objects stay that the spec no longer has.
+  /// Whether objects that were removed from the spec are kept.
   private let keepsOthers: Bool
-  /// Whether our own kube-proxies replace those of kubeadm.
+  /// Whether Kubewright's kube-proxy services replace kubeadm's kube-proxy.
   let hasOwnProxies: Bool
   /// The hosts that lose their kubelet.
   package let retiring: [String]
@@ -91,7 +91,7 @@ package struct SpecObjects: Sendable {
 
   package var hasAddons: Bool { addons != nil }
 
-  /// Puts `releases` among the other objects; `manifests` is nil if they wait for another plan.
+  /// Combines `releases` with the other objects; `manifests` is nil if they wait for another plan.
   package func desired(_ releases: [Release], beside manifests: [APIObject]?, _ live: Live) throws
     -> DesiredObjects
   {
@@ -144,7 +144,7 @@ package struct SpecObjects: Sendable {
     return objects.mapValues { $0.map(\.asMember) }
   }
 
-  /// Another DNS stays, unless the spec chooses one.
+  /// Whether a third-party DNS is kept, which is the case unless the spec chooses a DNS add-on.
   package var keepsForeignDNS: Bool { hasAddons && cluster.addons.dns.type == nil }
 
   /// Whether a service that Kubewright did not create has the cluster's DNS address.

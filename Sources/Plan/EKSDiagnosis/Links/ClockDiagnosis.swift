@@ -11,9 +11,9 @@ struct ClockDiagnosis: LinkDiagnosis {
   /// AWS refuses signatures that are five minutes off. The margin allows for slow requests.
   private static let clockTolerance: Int = 240
 
-  /// The host's clock minus a reference clock, and the owner of that clock.
+  /// The host's clock minus a reference clock, and whose clock the reference is.
   private var skew: (seconds: Int, witness: String)? {
-    // The cluster's clock decides. The operator's clock helps if the cluster is not reachable.
+    // Prefer the cluster's clock. Fall back to the operator's if the cluster is unreachable.
     if let skew = evidence.serverSkew { return (skew, "the cluster's") }
     guard let theirs = evidence.clock, let ours = expected.clock else { return nil }
     return (theirs &- ours, "this machine's")
@@ -28,7 +28,7 @@ struct ClockDiagnosis: LinkDiagnosis {
       "its clock is \(skew.seconds.magnitude) s \(side) \(skew.witness)",
       why: "AWS and the cluster refuse signatures that are more than 5 minutes off",
       remedy: "set the clock, and keep a time service running (chrony, ntpd, systemd-timesyncd);"
-        + " in a VPC 169.254.169.123 serves the time"
+        + " in a VPC, use the NTP server 169.254.169.123"
     )
   }
 }

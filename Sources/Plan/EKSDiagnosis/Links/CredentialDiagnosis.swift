@@ -57,7 +57,7 @@ struct CredentialDiagnosis: LinkDiagnosis {
     )
   }
 
-  /// How instance metadata explains a credential command without a token.
+  /// The reason and remedy, based on instance metadata, when the command returns no token.
   private var metadataReason: (reason: String, remedy: String) {
     if isHybrid { return ("", probe.usesSystemsManager ? agentRemedy : certificateRemedy) }
     guard let metadata = evidence.metadata else {
@@ -67,7 +67,7 @@ struct CredentialDiagnosis: LinkDiagnosis {
     case (0, 200):
       return (
         "instance metadata has credentials for the role \(metadata.role)",
-        "run it by hand as root, in the kubelet's environment: the role is there"
+        "run it by hand as root, in the kubelet's environment: the role is attached"
       )
     case (0, 404):
       return (
@@ -100,7 +100,7 @@ struct CredentialDiagnosis: LinkDiagnosis {
   private var certificateRemedy: String {
     let file = probe.credentialEnvironment["AWS_CONFIG_FILE"] ?? "the AWS configuration"
     return "run the credential_process in \(file) as root, which says why AWS gives no credentials."
-      + " The trust anchor must be the authority of the host's certificate. The profile must have the"
+      + " The trust anchor must be the CA of the host's certificate. The profile must have the"
       + " role and accept custom role session names. The role's trust policy must allow"
       + " rolesanywhere.amazonaws.com, and the session name \(probe.nodeName)"
   }

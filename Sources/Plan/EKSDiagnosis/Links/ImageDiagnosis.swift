@@ -11,7 +11,7 @@ struct ImageDiagnosis: LinkDiagnosis {
     var reasons: [(image: String, reason: String)] = []
     for line in evidence.kubelet.log + evidence.runtime.log {
       guard let image = Self.image(in: line) else { continue }
-      // A later line may only report the wait before the next attempt.
+      // A later line may only report the back-off before the next retry.
       let isReason = !line.contains("ImagePullBackOff")
       if let known = reasons.firstIndex(where: { $0.image == image }) {
         if isReason { reasons[known].reason = line }

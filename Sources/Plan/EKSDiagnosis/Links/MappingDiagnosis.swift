@@ -21,7 +21,7 @@ struct MappingDiagnosis: LinkDiagnosis {
       let note =
         isHybrid || session.hasPrefix("i-")
         ? ""
-        : "\nThe session name \(session) is not an instance ID, so that EC2 cannot return a node"
+        : "\nThe session name \(session) is not an instance ID, so EC2 cannot return a node"
           + " name for it: use the username \(Self.namePrefix){{SessionName}}."
       return finding(
         "the cluster does not know the host's role: \(caller.roleARN ?? caller.description)",
@@ -107,7 +107,7 @@ struct MappingDiagnosis: LinkDiagnosis {
   private func renaming(to name: String) -> String {
     guard probe.credentialService != nil else {
       return "run `kubewright up` with AWS credentials that allow ec2:DescribeInstances, which"
-        + " returns the name \(name); by user data, the instance's role needs this permission"
+        + " returns the name \(name); with user data, the instance's role needs this permission"
     }
     return probe.usesSystemsManager
       ? "restart amazon-ssm-agent on the host, and run `kubewright up` again: the node is named after"

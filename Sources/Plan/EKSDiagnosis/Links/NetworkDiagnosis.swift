@@ -38,7 +38,7 @@ struct NetworkDiagnosis: LinkDiagnosis {
         ? "/etc/resolv.conf has no name server"
         : "name servers: \(servers.joined(separator: ", "))",
       remedy: isHybrid
-        ? "use a DNS server that resolves public names: those of private endpoints are public too"
+        ? "use a DNS server that resolves public names: private endpoints have public names too"
         : "use the VPC's DNS server (169.254.169.253, or the VPC's network + 2) with enableDnsSupport"
           + " and enableDnsHostnames; the name of a private endpoint exists only in the cluster's VPC"
     )
@@ -47,7 +47,7 @@ struct NetworkDiagnosis: LinkDiagnosis {
   private var noAuthority: Failure {
     let state = evidence.authority == .missing ? "is missing" : "has no certificate"
     return finding(
-      "the file of the cluster's certificate authority \(state): \(probe.authorityPath)",
+      "the cluster's certificate authority file \(state): \(probe.authorityPath)",
       remedy: "run `kubewright up` again to restore it"
     )
   }
@@ -67,7 +67,7 @@ struct NetworkDiagnosis: LinkDiagnosis {
       remedy: isHybrid
         ? "allow TCP 443 from the host to the control plane: in your firewalls, and in the cluster's"
           + " security group (inbound). A private endpoint needs a VPN or Direct Connect and routes in"
-          + " the VPC. A public one needs the host's public address in publicAccessCidrs"
+          + " the VPC. A public endpoint needs the host's public address in publicAccessCidrs"
         : "allow TCP 443 from the node to the control plane: in the security groups of the cluster"
           + " (inbound) and the node (outbound), and in the subnets' network ACLs; a public endpoint"
           + " needs a NAT or internet gateway, and the node's address in publicAccessCidrs"
@@ -115,7 +115,7 @@ struct NetworkDiagnosis: LinkDiagnosis {
       )
     case .badAuthorityFile:
       return finding(
-        "the file of the cluster's certificate authority is unreadable: \(probe.authorityPath)",
+        "the cluster's certificate authority file is unreadable: \(probe.authorityPath)",
         why: message,
         remedy: "run `kubewright up` again to restore it"
       )

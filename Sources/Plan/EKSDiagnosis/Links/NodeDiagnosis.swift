@@ -40,7 +40,8 @@ struct NodeDiagnosis: LinkDiagnosis {
     )
   }
 
-  /// The node does not exist, although the cluster accepts the host and the kubelet runs.
+  /// The error if the node does not exist, although the cluster accepts the host and the kubelet
+  /// runs.
   private var unregistered: Failure? {
     guard evidence.node?.exitCode == 0, evidence.node?.status == 404,
       MappingDiagnosis(input: input).failure == nil
@@ -103,7 +104,7 @@ struct NodeDiagnosis: LinkDiagnosis {
           .joined(separator: "\n"),
         remedy:
           "see `journalctl -u \(probe.runtimeUnit)`, and check that the kubelet's runtime endpoint"
-          + " is its socket"
+          + " is the runtime's socket"
       )
     }
     if says(["cni config uninitialized", "etwork plugin", "cni plugin", "NetworkReady=false"])

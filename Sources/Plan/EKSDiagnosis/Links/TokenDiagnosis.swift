@@ -113,7 +113,7 @@ struct TokenDiagnosis: LinkDiagnosis {
     case "AccessDenied", "AccessDeniedException":
       return (
         "AWS does not allow the host to identify itself",
-        "check the policies of the organization and of VPC endpoints: one denies sts:GetCallerIdentity"
+        "check the organization and VPC endpoint policies: a policy denies sts:GetCallerIdentity"
       )
     default:
       return (

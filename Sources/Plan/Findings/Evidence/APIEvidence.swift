@@ -12,9 +12,9 @@ package struct APIEvidence: Sendable {
   package var addons: [Addon] = []
   /// The titles of the add-ons' objects that do not exist.
   package var missingObjects: [String] = []
-  /// The certificates of charts that are due.
+  /// The charts' certificates that are due for renewal.
   package var expiries: [Expiry] = []
-  /// The error of the API server at the dry run of a new pod.
+  /// The API server's error from a dry-run pod creation.
   package var podError: String?
   /// The names of the NetworkPolicy objects that block traffic in kube-system.
   package var closingPolicies: [String] = []
@@ -30,10 +30,10 @@ package struct APIEvidence: Sendable {
 
   package init() {}
 
-  /// An admission webhook in the cluster, without whose answer the API rejects a write.
+  /// An admission webhook that fails closed: the API rejects writes if it does not respond.
   package struct Webhook: Sendable {
     let name: String
-    /// The kind and the name of its object.
+    /// The kind and name of its webhook configuration.
     let configuration: String
     package let namespace: String
     package let service: String
@@ -110,7 +110,7 @@ package struct APIEvidence: Sendable {
     package let name: String
     /// Whether `up` applies the add-on.
     package var isOurs: Bool = true
-    /// Whether its priority class says that the cluster needs it.
+    /// Whether its priority class marks it as critical.
     let isCritical: Bool
     package let wanted: Int
     package let ready: Int

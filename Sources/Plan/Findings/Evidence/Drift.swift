@@ -8,11 +8,11 @@ struct Drift: Sendable {
   private(set) var goneFiles: [String] = []
   /// The installed units that do not run.
   private(set) var stoppedUnits: [String] = []
-  /// The settings that were written after a service had started, by unit.
+  /// The configuration files that were written after a service started, by unit.
   private(set) var editedInputs: [String: [String]] = [:]
   /// The binaries that were replaced after a service had started, by unit.
   private(set) var replacedBinaries: [String: String] = [:]
-  /// The name servers with which the DNS pods on the host have started.
+  /// The upstream name servers that the host's DNS pods started with.
   private(set) var dnsUpstreams: [IPAddress] = []
 
   mutating func read(_ key: String, _ words: [String]) {

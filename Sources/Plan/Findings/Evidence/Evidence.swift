@@ -10,7 +10,7 @@ package struct Evidence: Sendable {
   package var hosts: [HostEvidence]
   package var api = Response<APIEvidence>.unasked
   package var expiries: [Expiry] = []
-  /// The digests of the state directory's public keys for tokens.
+  /// The digests of the service account public keys in the state directory.
   package var tokenKeys: [Digest] = []
   /// Why this machine has no state directory.
   package var missingState: Failure?
@@ -21,11 +21,11 @@ package struct Evidence: Sendable {
   /// The problems from a run's final comparison that still exist.
   package var leftovers: [Failure] = []
   package var activity: Activity = .idle
-  /// The hosts on which the last `up` has failed; nil stands for the cluster as a whole.
+  /// The hosts on which the last `up` failed; a nil entry means the cluster as a whole.
   package var unrepaired: Set<String?> = []
   /// Traffic probes, which run only if nothing else is broken.
   package var probes: [TrafficProbe] = []
-  /// The checks of `verify` that failed last.
+  /// The checks that failed in the last `verify`.
   package var failedChecks: FailedChecks?
   /// Read only if a broken finding recommends `up`; nil if there is no plan.
   package var planned: PlannedChanges?
@@ -41,19 +41,19 @@ package struct Evidence: Sendable {
 
   func hosts(with role: Role) -> [HostEvidence] { hosts.filter { $0.spec.roles.contains(role) } }
 
-  /// Whether the hosts of etcd that answer are too few for its quorum.
+  /// Whether too few etcd hosts are reachable to form a quorum.
   package var reachesOnlyMinority: Bool {
     hosts(with: .etcd).count { $0.fault == nil } * 2 <= hosts(with: .etcd).count
   }
 
-  /// The hash of the data that most members of etcd have.
+  /// The data hash that most etcd members report.
   var majorityHash: Digest? {
     let members: [HostEvidence] = hosts(with: .etcd)
     let hashes: [Digest] = members.compactMap { $0.member.value?.hash }
     return hashes.first { hash in hashes.count { $0 == hash } * 2 > members.count }
   }
 
-  /// Whether a member of etcd has a leader, on another host than this one.
+  /// Whether any etcd member, other than the member on `host`, has a leader.
   func hasQuorum(without host: String? = nil) -> Bool {
     hosts.contains { $0.name != host && $0.strayData == nil && $0.member.value?.hasLeader == true }
   }
@@ -71,7 +71,7 @@ package enum Response<Value: Sendable>: Sendable {
   }
 }
 
-/// The earliest expiry in a group of certificates that are due and that one remedy renews.
+/// The earliest expiry in a group of due certificates that share one remedy.
 package struct Expiry: Sendable {
   let name: String
   let daysLeft: Int

@@ -17,7 +17,7 @@ package struct HostChanges: Sendable {
   /// The lines for `TrafficBlock`.
   private(set) var network: [[String]] = []
 
-  /// Reads the untrusted lines of the script, without their first word.
+  /// Parses the script's untrusted output lines, whose first word is already removed.
   package init(_ lines: [String] = []) {
     for line in lines {
       let words: [String] = line.split(separator: " ").map(String.init)
@@ -36,7 +36,7 @@ package struct HostChanges: Sendable {
     }
   }
 
-  /// The command that lets the stopped processes continue.
+  /// The command that resumes the stopped processes.
   var resumeCommand: String? {
     frozen.isEmpty ? nil : "kill -CONT " + frozen.map { String($0.id) }.joined(separator: " ")
   }
@@ -44,9 +44,9 @@ package struct HostChanges: Sendable {
   /// Returns lines of evidence; `known` are the units that are reported elsewhere.
   func lines(without known: [String]) -> [String] {
     let lists: [(title: String, items: [String])] = [
-      ("changed since the last `up`", edited + sysctls), ("drop-ins of others", dropIns),
+      ("changed since the last `up`", edited + sysctls), ("third-party drop-ins", dropIns),
       ("changed packages", packages),
-      ("processes that a signal has stopped", frozen.map { "\($0.name) (\($0.id))" }),
+      ("processes stopped by a signal", frozen.map { "\($0.name) (\($0.id))" }),
       ("other failed units", failedUnits.filter { !known.contains($0) }),
     ]
     return lists.filter { !$0.items.isEmpty }.map { "\($0.title): \($0.items.brief)" }

@@ -4,9 +4,9 @@ import Facts
 import Spec
 import Values
 
-/// Compares a host with what the last `up` has found and left there.
+/// Compares a host with its state after the last `up`.
 extension HostEvidence {
-  /// The differences that `up` undoes or adapts the host to, and that can break a cluster later.
+  /// The differences that can break the cluster later, and that `up` reverts or adapts to.
   var drift: [String] {
     let found: Drift = sample?.drift ?? Drift()
     let stopped: [String] = found.stoppedUnits.filter { sample?.units[$0] == nil }
@@ -50,7 +50,7 @@ extension HostEvidence {
       + (node?.warnings ?? []).prefix(2).map { "its node reports \($0)" }
   }
 
-  /// The paths of the system that the kubelet was set up to use.
+  /// The missing system paths that the kubelet is configured to use.
   private var lostPaths: [String] {
     guard let facts, let recordedFacts, spec.roles.contains(.worker) else { return [] }
     return ["/run/systemd/resolve/resolv.conf", "/dev/kmsg"].filter {

@@ -20,7 +20,7 @@ package struct HostEvidence: Sendable {
   package var strayData: String?
   /// Why the host has not joined its EKS cluster.
   package var joinFaults: [Failure] = []
-  /// The last errors of those units whose logs a finding has asked for.
+  /// The last errors of each unit whose log a finding needs.
   package var logs: [String: [String]] = [:]
   /// The host's facts now and at the last `up`.
   package var facts: HostFacts?
@@ -42,14 +42,15 @@ package struct HostEvidence: Sendable {
     sample?.units["\(binary).service"].map { $0.state == "active" && $0.reply != .silent }
   }
 
-  /// Whether any service of Kubernetes or etcd runs; a container runtime may serve others.
+  /// Whether any Kubernetes or etcd service runs; the container runtime does not count, because
+  /// other software may use it.
   package var runsKubernetes: Bool { HostService.all().contains { runs($0.binary) == true } }
 }
 
 /// The result of a preflight check that `up` runs before it changes a host.
 package struct HostConflict: Sendable {
   package enum Kind: Sendable {
-    /// The host lacks an address of its node.
+    /// The host lacks one of its node's IP addresses.
     case address
     case space
     /// The conflict breaks the host or its pods.
@@ -71,7 +72,7 @@ package struct MemberEvidence: Sendable {
   package var hasLeader = true
   /// Whether any member has raised the alarm NOSPACE.
   package var isFull = false
-  /// Whether etcd has the alarm CORRUPT, about any member.
+  /// Whether any member has raised the CORRUPT alarm.
   package var isCorrupt = false
   /// The hash of its data, which is read only during that alarm.
   package var hash: Digest?
@@ -119,7 +120,7 @@ package struct NodeEvidence: Sendable {
   /// Why the API server gets no answer from the kubelet.
   package var proxyError: Failure?
   package var subnets: [CIDR] = []
-  /// The pods that only wait for the kubelet, while it starts no other pod either.
+  /// The pods that wait only for the kubelet, if the kubelet is not starting any other pod either.
   package var waitingPods: [String] = []
   /// The pod network's message in the condition NetworkUnavailable.
   let networkError: String?

@@ -9,7 +9,7 @@ extension HostSample {
   private static let home: String = "home=/var/lib/kubewright\n"
   private static let functions = home + Shell.library(PackageResources.sample_sh)
 
-  /// Returns the script; a service that takes longer than `limit` counts as silent.
+  /// Returns the script; a service that takes longer than `limit` counts as unresponsive.
   package static func script(for host: HostSpec, in cluster: ClusterSpec, limit: Duration) -> String
   {
     var units = cluster.services(on: host).map(\.unit)

@@ -49,24 +49,25 @@ package struct HostSample: Sendable {
   /// `ip route get`.
   private(set) var divertedRoutes: [(address: IPAddress, answer: String)] = []
   package private(set) var units: [String: Unit] = [:]
-  /// When the newest snapshot of etcd was made; 0 without one, and nil if the host keeps none.
+  /// The time of the newest etcd snapshot; 0 if there is none, and nil if the host does not keep
+  /// snapshots.
   package private(set) var snapshotTime: Int?
   package let rebootReasons: [RebootReason]?
   /// In seconds since 1970.
   private(set) var time: Int
-  /// How many seconds the host's clock is ahead at least.
+  /// A lower bound on how many seconds the host's clock is ahead.
   private(set) var clockSkew = 0
   private(set) var snapshot: HostSnapshot?
-  /// When a snapshot was last copied off the host (0: never), and whether the encrypted keys were
-  /// too.
+  /// The time of the last off-host snapshot copy (0 if there is none), and whether the copy
+  /// included the encrypted keys.
   private(set) var lastCopy: (time: Int, hasKeys: Bool)?
   /// One for each file system.
   private(set) var disks: [Disk] = []
-  /// Where the whole file system of each device is mounted.
+  /// The mount point of each device's file system root.
   private(set) var roots: [String: String] = [:]
   private(set) var freeMemoryMiB: Int?
   private(set) var sysctls: [String: Int] = [:]
-  /// The active units that have started a moment ago, and not after repeated failures.
+  /// The active units that have just started, excluding restarts after repeated failures.
   private(set) var youngUnits: Set<String> = []
   private(set) var drift: Drift = Drift()
   private(set) var link: (server: String, reply: Reply)?
@@ -75,7 +76,7 @@ package struct HostSample: Sendable {
   private(set) var expiredCertificates: [String] = []
   /// The digest of the public key with which its API server signs tokens.
   private(set) var tokenKey: Digest?
-  /// How many seconds ago its member of etcd last wrote to its log.
+  /// How many seconds ago the host's etcd member last wrote to its log.
   private(set) var etcdAge: Int?
   private var etcdFiles: Set<String> = []
 
@@ -86,7 +87,7 @@ package struct HostSample: Sendable {
   /// data.
   var hasLostEtcdData: Bool { !hasEtcdData && (etcdFiles.contains("founded") || snapshot != nil) }
 
-  /// Reads the untrusted output of the script, which ran within this time by this machine's clock.
+  /// Parses the script's untrusted output; `span` is when the script ran, by this machine's clock.
   package init(_ output: String, during span: ClosedRange<Int>) {
     rebootReasons = RebootReason.all(in: output)
     time = span.lowerBound

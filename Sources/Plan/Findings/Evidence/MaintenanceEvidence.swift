@@ -2,7 +2,7 @@
 
 /// The status that `kubewright maintain` has reported.
 package struct MaintenanceEvidence: Sendable {
-  /// nil if the service has never run.
+  /// The seconds since the last report; nil if the service has never run.
   package var silentSeconds: Int64?
   /// The last error of each job that fails, by the job's name.
   package var errors: [String: String] = [:]

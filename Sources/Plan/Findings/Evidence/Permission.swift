@@ -42,7 +42,7 @@ package struct Permission: Sendable {
     return users.map { Self(component: $0, user: $1, verb: $2, resource: $3) }
   }
 
-  /// The paths of the ClusterRole and of its binding, unless it is a permission of an add-on.
+  /// The API paths of the ClusterRole and its binding; not valid for an add-on's permission.
   package var builtInObjects: [String] {
     let name: String = user == "system:\(component)" ? user : "system:controller:\(component)"
     return ["clusterroles", "clusterrolebindings"].map {
@@ -50,7 +50,7 @@ package struct Permission: Sendable {
     }
   }
 
-  /// The SubjectAccessReview that asks for it; the API server does not store it.
+  /// The SubjectAccessReview that checks this permission; the API server does not store it.
   package var review: JSONValue {
     let parts: [Substring] = resource.split(separator: "/", omittingEmptySubsequences: false)
     let names: [String] = ["group", "resource", "subresource"]

@@ -10,7 +10,7 @@ package struct StuckPod: Sendable {
   ]
 
   let namespace: String
-  /// The name of its controller, or its own.
+  /// The name of the pod's controller, or else of the pod.
   let owner: String
   let reason: String
   let message: String
@@ -60,7 +60,7 @@ package struct StuckPod: Sendable {
 /// A pod of one of the cluster's own DaemonSets that is not ready.
 package struct SystemPod: Sendable {
   package enum State: Sendable {
-    /// The pod crashes, or lacks its image or its settings.
+    /// The pod crashes, or its image or configuration is missing.
     case failing
     case unready
     case creating
@@ -84,12 +84,12 @@ package struct SystemPod: Sendable {
   }
 }
 
-/// A connection that a worker, or one of its pods, has tried into the pod network.
+/// A connection attempt into the pod network from a worker or one of its pods.
 package struct TrafficProbe: Sendable {
   package let source: String
   /// Such as `the DNS pod at 10.244.1.2:53`.
   let target: String
-  /// The host of a pod; nil for a service.
+  /// The host of the target pod; nil if the target is a Service.
   let host: String?
   let works: Bool
   let address: IPAddress?

@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// A filter, a routing rule or a route of other software that stops traffic of the cluster.
+/// Another program's firewall rule, routing rule or route that blocks cluster traffic.
 struct TrafficBlock: Sendable, Equatable {
   let what: String
   /// The command that removes it.
@@ -12,7 +12,7 @@ struct TrafficBlock: Sendable, Equatable {
   /// The ports of DNS, the API and its Service, etcd, the kubelet, and the tunnels between nodes.
   private static let ports: [Int] = [53, 443, 2379, 2380, 4789, 8472, 10250, 51820]
 
-  /// Reads the untrusted lines of the script `network_state`, split into words.
+  /// Parses the untrusted output lines of the `network_state` script, split into words.
   static func all(in lines: [[String]], of cluster: ClusterSpec, subnets: [CIDR]) -> [Self] {
     // These words end up in a suggested root command, so lines with any other character are
     // dropped.
@@ -44,7 +44,7 @@ struct TrafficBlock: Sendable, Equatable {
     CIDR(word) ?? IPAddress(word).map { CIDR(only: $0) }
   }
 
-  /// Reads an iptables rule: `BINARY TABLE CHAIN MATCH...`.
+  /// Parses an iptables rule: `BINARY TABLE CHAIN MATCH...`.
   ///
   /// A rule that names no network and no port is ignored, because it is a firewall's final
   /// catch-all.
@@ -72,7 +72,7 @@ struct TrafficBlock: Sendable, Equatable {
     )
   }
 
-  /// Reads `FAMILY PRIORITY: SELECTOR... ACTION`.
+  /// Parses a routing rule: `FAMILY PRIORITY: SELECTOR... ACTION`.
   private static func rule(_ words: [String], _ diverted: [IPAddress]) -> Self? {
     guard words.count > 2, ["-4", "-6"].contains(words[0]), let priority = Int(words[1].dropLast()),
       !words.contains("main"), !words.contains("local"), priority < 32766,
@@ -89,12 +89,12 @@ struct TrafficBlock: Sendable, Equatable {
     }
     return Self(
       what:
-        "a routing rule comes before the main table: \(words.dropFirst().joined(separator: " "))",
+        "a routing rule overrides the main table: \(words.dropFirst().joined(separator: " "))",
       command: "ip \(words[0]) rule del pref \(priority)"
     )
   }
 
-  /// Reads a line of `ip route`.
+  /// Parses a line of `ip route` output.
   private static func route(
     _ words: [String],
     _ diverted: [IPAddress],

@@ -7,14 +7,14 @@ package enum UnfinishedOperation: Sendable, Equatable {
     case stopped
     /// The API serves, and other services have yet to start.
     case dataIsBack
-    /// All services were started, so one that is down has a fault of its own.
+    /// All services were started, so a service that is down has a separate fault.
     case started
   }
 
   case restore(command: String, RestoreProgress)
   /// `of` names the CA or the key.
   case rotation(of: String, command: String)
-  /// `booting` are those of the `pending` hosts that were told to reboot.
+  /// `booting` lists the `pending` hosts that were told to reboot.
   case reboot(command: String, pending: [String], booting: [String])
   case up(upgradingTo: String?)
   /// A run found a regression on `host` after changing it.

@@ -2,7 +2,7 @@
 
 import Values
 
-/// Picks the lines that matter from the errors of a unit.
+/// Selects the relevant lines from a unit's error log.
 enum UnitLog {
   /// Returns the errors from the last four starts of the service.
   ///
@@ -21,7 +21,7 @@ enum UnitLog {
     return parts.isEmpty ? line : parts.joined(separator: ": ")
   }
 
-  /// Returns the last errors before its last exit, and those after it, each once.
+  /// Returns the final errors before the unit's last exit and after it, without duplicates.
   static func essence(of lines: [String]) -> [String] {
     func isExit(_ line: String) -> Bool { line.hasPrefix("(exit)") }
     func last(_ part: ArraySlice<String>) -> [String] {

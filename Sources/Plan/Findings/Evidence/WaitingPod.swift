@@ -2,7 +2,7 @@
 
 package import Values
 
-/// A pod that has been Pending for longer than a working cluster needs.
+/// A pod that has been Pending for longer than it would be in a healthy cluster.
 package struct WaitingPod: Sendable {
   package enum Awaited: Sendable, Equatable {
     case scheduler
@@ -100,7 +100,7 @@ package struct WaitingPod: Sendable {
 
   private static func waitsForRuntime(_ container: JSONValue) -> Bool {
     let waiting: JSONValue? = container["state"]?["waiting"]
-    // Other errors at this step may be the image's own, such as an unknown user.
+    // Other errors at this step may come from the image, such as an unknown user.
     return waiting?["reason"] == "ContainerCreating"
       || waiting?["reason"] == "CreateContainerError"
         && KnownError.ofImageStore.contains { waiting?["message"]?.string?.contains($0) == true }

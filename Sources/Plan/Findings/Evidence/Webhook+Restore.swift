@@ -11,7 +11,8 @@ extension [APIEvidence.Webhook] {
 
   /// Names the webhooks that can keep a restored cluster from starting; nil if none can.
   ///
-  /// All candidates are named, because restored Endpoints do not show which ones still have a pod.
+  /// All candidates are named, because restored Endpoints do not show which webhooks still have a
+  /// pod.
   package func restoreBlocker(_ kind: Failure.Kind) -> Failure? {
     let hooks: Self = filter { hook in
       hook.resources.contains { Self.written.contains(String($0.prefix { $0 != "/" })) }
@@ -21,8 +22,8 @@ extension [APIEvidence.Webhook] {
     let objects: String = TerminalText.escape(Shell.command(hooks.map(\.configuration).distinct))
     return Failure(
       kind,
-      "these webhooks may block the start: \(names)",
-      why: "the API rejects writes without their answer, and their pods may need those writes",
+      "these webhooks may block the cluster from starting: \(names)",
+      why: "the API rejects writes if they do not respond, and their pods may need those writes",
       remedy: """
         if their pods are gone, run `kubectl get -o yaml \(objects) >webhooks.yaml && kubectl \
         delete -f webhooks.yaml`, and repeat the restore without --again; their rules are not \

@@ -5,11 +5,11 @@ import Planner
 import Spec
 package import Values
 
-/// The labels, taints and pod subnet that a node lacks, and those to remove from it.
+/// The labels, taints and pod subnet to add to a node, and the labels and taints to remove.
 package struct NodeDifference: Sendable, Equatable {
   /// A merge patch that applies only to the version of the node that was compared.
   ///
-  /// It replaces the whole list of taints, and must not remove one that was added in between.
+  /// It replaces the whole list of taints, and must not remove a taint added since the comparison.
   package let patch: JSONValue
   /// For a plan: `pod subnet 10.16.0.0/24, 2 labels; taint a=b:NoSchedule; remove label tier`.
   let summary: String

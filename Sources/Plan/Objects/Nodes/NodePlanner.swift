@@ -55,7 +55,7 @@ package struct NodePlanner: Sendable {
     ).map { ($0.name, $0.taints, $1) }
   }
 
-  /// `nodes` is nil if the cluster was not asked; the hosts `retiring` lose their kubelet.
+  /// `nodes` is nil if the cluster was not queried; the `retiring` hosts lose their kubelet.
   package func changes(of nodes: [String: JSONValue]?, retiring: [String] = [])
     -> [ObjectChange]
   {

@@ -9,7 +9,7 @@ import Values
 
 /// The chart-specific parts of object removal: hand-overs, delete hooks, and their records.
 package struct ChartRemoval: Sendable {
-  /// The hooks of one event of a release that has left the spec.
+  /// The hooks for one event of a release that was removed from the spec.
   package struct Hooks: Sendable {
     package let chart: ChartSpec
     package let event: DeleteHooks.Event
@@ -29,7 +29,7 @@ package struct ChartRemoval: Sendable {
 
   init() {}
 
-  /// `unwanted` has the members of the ApplySet that neither `wanted` has nor `releases` need.
+  /// `unwanted` lists the ApplySet members that are not in `wanted` and that no release needs.
   init(
     _ unwanted: Orphans,
     besides wanted: [APIObject],
@@ -51,7 +51,7 @@ package struct ChartRemoval: Sendable {
       case .unknown where deletesObjects(of: chart):
         forgetting.change.note =
           "an earlier Kubewright installed it: if it has delete hooks, they run only after one "
-          + "`kubewright up` with its entry"
+          + "`kubewright up` with the chart in the spec"
       case .unknown, .absent: break
       }
       let tool: ChartSpec.Manager? =
@@ -66,9 +66,10 @@ package struct ChartRemoval: Sendable {
     }
   }
 
-  /// Returns the lines of the plan for `removals`, with the hooks around those of objects.
+  /// Returns the plan's lines for `removals`, with the delete hooks before and after the objects.
   ///
-  /// All pre-delete hooks come first, because one may need another chart that leaves too.
+  /// All pre-delete hooks come first, because a hook may need another chart that is also being
+  /// removed.
   func lines(around removals: [ObjectRemoval]) -> [ObjectChange] {
     var all = removals.map(\.change).made(in: .removals)
     let end = removals.lastIndex { $0.live != nil }.map { $0 + 1 } ?? 0
@@ -102,7 +103,7 @@ package struct ChartRemoval: Sendable {
     }
   }
 
-  /// `inUse` has the identities of the objects that the spec or another tool has.
+  /// `inUse` lists the identities of the objects that the spec or another tool manages.
   private mutating func addHooks(
     of chart: ChartSpec,
     inUse: Set<String>,

@@ -11,20 +11,20 @@ package import Values
 package struct ObjectRemoval: Sendable {
   package var path: String
   package var change: ObjectChange
-  /// The merge patch that takes the place of a deletion, for an object that stays.
+  /// The merge patch that is applied instead of a deletion, for an object that is kept.
   package var patch: JSONValue?
-  /// The object as the cluster has it, if it is a member of the ApplySet.
+  /// The live object, if it is a member of the ApplySet.
   var live: APIObject?
   /// The tool that takes over the object.
   var successor: ChartSpec.Manager?
   /// An empty object which, when applied, removes the fields that only Kubewright has set.
   ///
-  /// `patch` is used instead if the object cannot do without those fields.
+  /// `patch` is used instead if the object would be invalid without those fields.
   package var withdrawal: APIObject?
 }
 
 extension ObjectRemoval {
-  /// Returns the members of the ApplySet in a list of one kind that the spec no longer needs.
+  /// Returns the ApplySet members that the spec no longer needs, from a list of one kind.
   package static func all(
     in list: JSONValue?,
     of kind: GroupKind,
@@ -102,8 +102,8 @@ extension ObjectRemoval {
   private mutating func withdraw(from live: APIObject) {
     keep()
     change.reason = "It existed before the spec named it."
-    // An object that was applied by a merge keeps all fields: it is unknown which were there
-    // before.
+    // An object that was applied as a merge patch keeps all fields, because it is unknown which
+    // fields existed before.
     guard !LastApplied.isAnnotated(in: live.content),
       !FieldOwners(of: live.content).managers.isEmpty
     else { return }
@@ -146,7 +146,7 @@ extension ObjectRemoval {
     self.init(path: ApplySet.path, change: change, patch: patch)
   }
 
-  /// Records that a release passes to `tool`, so that no later run deletes the rest of its objects.
+  /// Records that `tool` takes over a release, so that no later run deletes its remaining objects.
   init(handing chart: ChartSpec, to tool: ChartSpec.Manager) {
     self.init(forgetting: chart.title, by: ChartRecord.patch(handing: chart, to: tool))
     change.summary = "record that \(chart.title) passes to \(tool.title)"
@@ -167,7 +167,7 @@ extension Release {
 }
 
 extension APIObject {
-  /// An item of a list, which does not name its kind.
+  /// Wraps a list item, which has no `kind` field of its own.
   package init(item: JSONValue, apiVersion: String, kind: String) {
     self.init(item.merging(["apiVersion": .string(apiVersion), "kind": .string(kind)]), reason: "")
   }

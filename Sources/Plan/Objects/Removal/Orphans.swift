@@ -4,7 +4,7 @@ import Manifests
 package import Releases
 package import Values
 
-/// The live remains of objects and charts that were removed from the spec.
+/// The objects and charts that were removed from the spec, but still exist in the cluster.
 package struct Orphans: Sendable {
   package var removals: [ObjectRemoval] = []
   /// The unreadable kinds, which may have more orphans.

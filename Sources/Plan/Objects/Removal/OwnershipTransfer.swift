@@ -15,7 +15,7 @@ package struct OwnershipTransfer: Sendable {
   /// The recorded releases that Kubewright no longer installs.
   let leaving: [ChartSpec]
 
-  /// The leaving releases that have a Secret with delete hooks.
+  /// The releases being removed that have a Secret with delete hooks.
   package var chartsWithHooks: [ChartSpec] {
     leaving.filter { record.deleteHooks(of: $0) == .stored }
   }
@@ -25,7 +25,8 @@ package struct OwnershipTransfer: Sendable {
     Set(removals.compactMap { $0.live?.release }).subtracting([""]).sorted()
   }
 
-  /// Returns the removals, with a hand-over instead of a deletion for each object of another tool.
+  /// Returns the removals, with a hand-over instead of a deletion for objects that another tool
+  /// manages.
   ///
   /// A release is handed over as a whole: tools do not write to unchanged objects, so only some of
   /// its objects may show the new owner.
@@ -54,8 +55,8 @@ package struct OwnershipTransfer: Sendable {
         if shown == tool { evidence.insert(index) }
       }
     }
-    // The objects that identify the tool are handed over last, so that an interrupted run still
-    // finds one.
+    // The objects that identify the tool are handed over last, so that the tool can still be
+    // detected after an interrupted run.
     let order = removals.indices.filter { !evidence.contains($0) } + evidence.sorted()
     return order.map { removals[$0] }
   }

@@ -6,10 +6,10 @@ import Planner
 import Resources
 package import Values
 
-/// The CAs whose clients extension API servers, controller managers and schedulers accept.
+/// The client CAs that extension API servers, controller managers and schedulers trust.
 ///
-/// API servers add their CAs to this ConfigMap, and remove one only when it expires.
-/// Source: pkg/controlplane/controller/clusterauthenticationtrust of Kubernetes.
+/// API servers add their CAs to this ConfigMap, and remove a CA only when it expires. Source:
+/// pkg/controlplane/controller/clusterauthenticationtrust of Kubernetes.
 package enum PublishedAuthorities {
   private static let name: String = "extension-apiserver-authentication"
   package static let path: String = "/api/v1/namespaces/kube-system/configmaps/\(name)"
@@ -27,7 +27,7 @@ package enum PublishedAuthorities {
   /// an older state directory.
   private static let annotation: String = "kubewright/former-authorities"
 
-  /// Adds the patch to the `removals` of a plan, which follow the changes of all API servers.
+  /// Adds the patch to a plan's `removals`, which run after all API servers have changed.
   static func adjust(_ removals: inout [ObjectRemoval], _ found: JSONValue, _ pki: PKIBundle)
     -> [String]
   {
@@ -67,7 +67,7 @@ package enum PublishedAuthorities {
     return ["metadata": ["annotations": annotations], "data": .object(data)]
   }
 
-  /// Returns the CAs that the state directory lacks, for the fields that have some.
+  /// Returns the CAs that are not in the state directory, for each field that has any.
   private static func others(in object: JSONValue, _ pki: PKIBundle) -> [String: [String]] {
     // API servers rewrap the lines of a user's CA, and drop the text before it.
     func bare(_ text: String) -> String {

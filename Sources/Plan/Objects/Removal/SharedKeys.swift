@@ -28,7 +28,8 @@ package struct SharedKeys: Sendable {
     return names.contains { change.name == "clusterrolebinding/\($0)" }
   }
 
-  /// Adds the revocations to `removals`; or takes them out, and returns a warning.
+  /// Adds the revocations to `removals`, or else removes them from `removals` and returns a
+  /// warning.
   ///
   /// `otherSubjects` is nil unless the binding at `proxyPath` has `proxyUser`.
   func adjust(_ removals: inout [ObjectRemoval], otherSubjects: [JSONValue]?) -> [String] {

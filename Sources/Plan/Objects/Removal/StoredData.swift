@@ -85,7 +85,7 @@ package struct StoredData: Sendable {
       .map(\.loss)
   }
 
-  /// Returns a volume that stays, and whose data may need a chart's Secret.
+  /// Returns a volume that is kept, and whose data may depend on a chart's Secret.
   ///
   /// Controllers and users also create claims for a chart, so every claim in its namespace counts
   /// unless another chart created it.

@@ -24,7 +24,7 @@ package enum DefaultStorage {
     guard names.count > 1 else { return [] }
     return [
       "several StorageClasses are the default (\(TerminalText.escape(NameList.of(names)))), so "
-        + "claims without a class may get the wrong one: keep \(key) on one, through the charts' "
+        + "claims without a class may get the wrong one: keep \(key) on only one, via the charts' "
         + "values or `addons.storage: none`"
     ]
   }

@@ -6,7 +6,7 @@ package import Planner
 import Resources
 import Values
 
-/// Warns about what stops working when a plan deletes the software of a preset.
+/// Warns about what stops working when a plan deletes a preset's workloads.
 ///
 /// A one-word edit of the spec can cause that, and the deletion is easy to miss in a long plan.
 package enum PresetOutages {

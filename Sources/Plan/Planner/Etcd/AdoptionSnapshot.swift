@@ -6,7 +6,7 @@ import Resources
 import Spec
 import Values
 
-/// The snapshot of etcd that `up` saves before it replaces the members of an adopted cluster.
+/// The etcd snapshot that `up` saves before it replaces the members of an adopted cluster.
 package struct AdoptionSnapshot {
   private let observedState: ObservedState
   /// The hosts that still have the etcd member from before the adoption.

@@ -2,10 +2,10 @@
 
 package import Components
 
-/// Which etcd cluster is the current one, and which hosts have the data of another.
+/// Determines the current etcd cluster, and the hosts that have another cluster's data.
 ///
-/// The hosts decide, because the record of an operator may be stale. A cluster that the record or
-/// any host knows to be replaced is never the current one.
+/// The hosts are the source of truth, because an operator's record may be stale. A cluster that the
+/// record or any host marks as replaced is never the current cluster.
 package struct EtcdClusters: Sendable {
   package let identity: EtcdIdentity
   /// The etcd cluster ID of each host whose data is not from the current cluster, by host name.

@@ -20,7 +20,7 @@ package struct EtcdObservation: Sendable {
   package var moved: Set<String> = []
   /// The member list of the current cluster; empty if no member answers.
   package var members: [EtcdMember] = []
-  /// Hosts whose members work, or would without an alarm.
+  /// Hosts whose members are healthy, or would be if no alarm were raised.
   package var healthy: Set<String> = []
   /// The IDs of the members that are connected to the cluster; nil if that is not known.
   package var connected: Set<String>?
@@ -67,11 +67,11 @@ package struct Quorum: Sendable {
 
   package func isReached(by members: Int) -> Bool { members > voters / 2 }
 
-  /// Whether etcd can work while a member is down.
+  /// Whether etcd tolerates the failure of one member.
   package var survivesOne: Bool { isReached(by: voters - 1) }
 }
 
 extension HostFacts {
-  /// Whether the host has the data of a member of etcd.
+  /// Whether the host has an etcd member's data.
   package var holdsEtcdData: Bool { paths.contains("/var/lib/etcd/member") || etcdData != nil }
 }

@@ -132,10 +132,10 @@ extension EtcdPlan {
 }
 
 extension EtcdObservation {
-  /// Whether `host` has the data of `member`, which the list has at another address.
+  /// Whether `host` has the data of `member`, which the member list shows at another address.
   ///
-  /// A learner cannot move: etcd would take it for a voting member, and never promote it. Source:
-  /// issue 21694 of etcd.
+  /// A learner cannot move: etcd would treat it as a voting member, and never promote it. Source:
+  /// etcd issue 21694.
   fileprivate func hasMoved(_ member: EtcdMember, to host: HostSpec) -> Bool {
     host.roles.contains(.etcd) && !member.isLearner && !members.contains { $0.isOn(host) }
       && disks[host.name]?.member.map(String.init) == member.id

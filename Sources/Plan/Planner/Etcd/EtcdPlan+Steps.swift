@@ -13,10 +13,10 @@ extension EtcdPlan {
     return healing + (steps.isEmpty ? [] : moves + steps)
   }
 
-  /// Whether a batch changes before an alarm is cleared: the batch may bring a larger quota, or
+  /// Whether a batch changes before an alarm is cleared, because the batch may raise the quota or
   /// start a member.
   ///
-  /// Upgrades and changes of members need writes, so they follow.
+  /// Upgrades and membership changes need writes, so they run after the alarm is cleared.
   func precedesHealing(_ batch: [HostPlan]) -> Bool {
     !healing.isEmpty && moved.isEmpty
       && batch.allSatisfy { !$0.changesBinary && !(joining + learners).contains($0.host) }
@@ -25,7 +25,7 @@ extension EtcdPlan {
   package func steps(before batch: [HostPlan], in stage: Stage) -> [EtcdStep] {
     let names = hosts.map(\.name)
     if stage == .controlPlane {
-      // The members of hosts that lose the role leave right before etcd stops there.
+      // If a host loses the etcd role, its member is removed right before etcd stops there.
       let ending = batch.filter {
         $0.changes.contains { $0.action == .remove && $0.id.name == "etcd.service" }
       }

@@ -28,7 +28,7 @@ package struct EtcdPlan: Sendable {
   /// The record that is saved in the state directory before the first change.
   package internal(set) var record: EtcdRecord
   package internal(set) var leaving: [Removal] = []
-  /// Members on hosts that lose the role, which leave after the others have joined.
+  /// Members on hosts that lose the etcd role; they are removed after the new members have joined.
   package internal(set) var retiring: [Removal] = []
   /// Hosts that join, one after the other.
   package internal(set) var joining: [String] = []
@@ -51,7 +51,7 @@ package struct EtcdPlan: Sendable {
   package private(set) var isUnknown = false
   /// Hosts that cannot join before this run has repaired a member, because none answers.
   package private(set) var postponed: [String] = []
-  /// Hosts without the role that may have members, if no member answers.
+  /// Hosts without the etcd role that may still run members; set only if no member answers.
   private(set) var missing: [String] = []
   /// Whether the run bootstraps an empty cluster with the credentials of a cluster that was never
   /// reset.
@@ -64,7 +64,7 @@ package struct EtcdPlan: Sendable {
 
   var hosts: [HostSpec] { cluster.hosts(with: .etcd) }
 
-  /// - Throws: `Failure` (`state`) if there is no safe way.
+  /// - Throws: `Failure` (`state`) if no safe plan exists.
   package init(_ cluster: ClusterSpec, _ found: EtcdObservation) throws {
     self.cluster = cluster
     record = found.record

@@ -3,7 +3,7 @@
 import Components
 package import Values
 
-/// Why etcd cannot get from its state to the spec, and what the user can do.
+/// The errors and remedies for when etcd cannot be brought in line with the spec.
 package enum EtcdPlanError {
   /// `hasQuorum` tells whether the current cluster can continue without the `strays`.
   static func twoClusters(_ clusters: EtcdClusters, strays: [String], hasQuorum: Bool) -> Failure {
@@ -33,7 +33,7 @@ package enum EtcdPlanError {
   )
 
   static let secondCluster: String =
-    "for a second cluster, change metadata.name: only then does it get its own keys"
+    "for a second cluster, change metadata.name: otherwise both clusters share keys"
 
   static func noData(gone: [String], _ record: EtcdRecord, _ rescue: EtcdRecoverySources) -> Failure
   {
@@ -77,7 +77,7 @@ package enum EtcdPlanError {
     Failure(
       .state,
       "the etcd members cannot get new addresses all at once",
-      why: "they find each other by the previous addresses: \(hosts.joined(separator: ", "))",
+      why: "they find each other at their previous addresses: \(hosts.joined(separator: ", "))",
       remedy: Remedy(
         """
         keep the previous address of one host, also in the spec, until `kubewright up` is done; only \
@@ -134,7 +134,7 @@ package enum EtcdPlanError {
     "run \(.resetHost(host)), then `kubewright up`: the member rejoins without data"
   }
 
-  /// The remedy for hosts whose members have to start before they can leave.
+  /// The remedy for hosts whose members must start before they can be removed.
   static func returning(_ hosts: [String]) -> Remedy {
     "\(.giveEtcdRole(hosts)) in the spec and \(repair); then remove the role"
   }
@@ -144,7 +144,7 @@ package enum EtcdPlanError {
   }
 
   private static let silent = "etcd, which has lost its quorum: no member answers"
-  /// Certificates may have expired, which `up` repairs only without a change of members.
+  /// Certificates may have expired, which `up` repairs only if the membership does not change.
   private static let repair = "run `kubewright up`, which starts etcd and renews its certificates"
   private static let startOthers: Remedy =
     "\(.restorePreviousRoles) and \(repair); then change the roles"

@@ -24,9 +24,9 @@ package struct EtcdRecord: Sendable, Equatable, Codable {
   package var initialClusters: [String: EtcdInitialCluster]
   /// The directories of data that `adopt` found outside of /var/lib/etcd, by host name.
   package var adoptedData: [String: String]?
-  /// Hosts that an unfinished run was to add, and that may have no vote yet.
+  /// Hosts that an unfinished run was adding, and that may not be voting members yet.
   package var learners: [String]?
-  /// The release of Kubernetes that used the data at the end of the last run, if it is known.
+  /// The Kubernetes release that used the data at the end of the last run, if known.
   package var release: KubernetesVersion?
   /// True if a reset marked the cluster as removed, but reached no etcd host, so it may still run.
   private var isAbandoned: Bool?

@@ -2,7 +2,7 @@
 
 import Values
 
-/// The copies from which etcd's data can come back when it has no quorum.
+/// The copies that etcd's data can be restored from after a loss of quorum.
 struct EtcdRecoverySources: Sendable {
   private let holders: [String]
   private let snapshot: String?

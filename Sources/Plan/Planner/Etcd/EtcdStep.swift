@@ -10,15 +10,15 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     case remove(member: String)
     /// Removes a member that still runs, as soon as the others have quorum without it.
     case retire(member: String)
-    /// Tells etcd the new address of a member, if it has quorum by now.
+    /// Updates a member's peer URL, if etcd has quorum by now.
     case move(member: String)
-    /// Waits until etcd keeps its quorum when the hosts stop.
+    /// Waits until etcd would keep quorum without the hosts.
     case awaitQuorum
     /// Waits until a member has a leader again.
     ///
     /// A health check would not do, because no member is healthy while the database is full.
     case awaitLeader
-    /// Prepares a member's log for the next release of etcd.
+    /// Prepares a member's log for the next etcd release.
     case checkpoint
     case free(EtcdSpace)
     /// Clears the alarm CORRUPT, or fails if the members on these hosts have different data.
@@ -39,7 +39,7 @@ package struct EtcdStep: Sendable, Equatable, Encodable {
     self.asking = asking
   }
 
-  /// Returns the steps that defragment `members` one at a time, and that heal a full database.
+  /// Returns the steps that defragment `members` one at a time, and that recover a full database.
   ///
   /// The leader is last, because all writes wait for it. A full etcd has no quorum to protect.
   package static func defragmenting(

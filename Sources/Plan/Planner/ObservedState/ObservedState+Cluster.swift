@@ -22,9 +22,9 @@ extension ObservedState {
     package var running: RunningCluster?
     /// Whether a CA had expired before it was replaced, so that all services may need a restart.
     package var hasExpiredCA: Bool
-    /// Whether nodes use an endpoint that does not lead to the API.
+    /// Whether nodes use an endpoint that does not reach the API.
     package var isEndpointBroken: Bool = false
-    /// Whether somebody has deleted a role or a binding that a component of Kubernetes needs.
+    /// Whether somebody has deleted a role or a binding that a Kubernetes component needs.
     package var lacksBuiltInRoles: Bool = false
 
     package init(running: RunningCluster?, hasExpiredCA: Bool = false) {
@@ -92,7 +92,7 @@ extension ObservedState {
     package var nodes: [RunningCluster.Node]?
     /// Why no node can be drained in this run.
     package var blocker: Drain.Blocker?
-    /// The volumes that only the leaving nodes can serve.
+    /// The volumes that are available only on the nodes being removed.
     package var strandedVolumes: [Loss]?
     /// How many pods a drain would move, by node name.
     package var pods: [String: Int]?

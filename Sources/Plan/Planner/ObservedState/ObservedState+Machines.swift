@@ -21,7 +21,7 @@ extension ObservedState {
     ///
     /// They show whether those machines are clones.
     package var originals: [String: HostFacts]
-    /// The addresses that hosts had before this run, if the spec has others.
+    /// The hosts' addresses before this run, if the spec changes them.
     package var previousAddresses: [String: IPAddress]
     /// Why the EC2 instance of a host is unknown.
     package var instanceProblems: [String: String] = [:]
@@ -55,7 +55,7 @@ extension ObservedState {
   }
 }
 
-/// Which machine each host is.
+/// Identifies the machine behind each host.
 extension ObservedState {
   /// Whether Kubewright stores a `MachineIdentity` on each host.
   ///
@@ -70,7 +70,7 @@ extension ObservedState {
     hasIdentities ? facts[host]?.identity(as: host) : nil
   }
 
-  /// The step for the hosts that lack their identities; it comes before their first change.
+  /// The step that writes missing machine identities to hosts, before their first change.
   var identification: [Step] {
     let hosts: [String] = cluster.hosts.map(\.name).filter {
       hasIdentities && facts[$0]?.identity != identity(of: $0)
@@ -100,7 +100,8 @@ extension ObservedState {
     )
   }
 
-  /// The nodes outside the spec that no kubelet serves, and whose addresses other machines have now.
+  /// The nodes outside the spec that have no running kubelet, and whose addresses now belong to
+  /// other machines.
   package var displacedNodes: [String] {
     (running?.unknownNodes(cluster) ?? []).filter { node in
       guard !node.isReady, let host = node.successor(in: cluster), let found = facts[host.name]

@@ -19,7 +19,7 @@ extension ObservedState {
     package var changedWorkers: [String]
     /// The health baselines of changed hosts that have not yet passed their health check.
     package var baselines: [String: Baseline]
-    /// The workers on which no check of Services has passed since the removal of kube-proxy began.
+    /// The workers where no Service check has passed since the removal of kube-proxy began.
     package var uncheckedServices: [String]
     package var reboot: RebootRecord?
     /// The restore that is unfinished.
@@ -68,7 +68,8 @@ extension ObservedState {
   package var restore: RestoreRecord? { record.restore }
   package var recovery: RecoveryPhase? { record.recovery }
 
-  /// The credentials in the state directory, including those that this run has drafted.
+  /// The credentials in the state directory, including those that this run has generated but not
+  /// saved.
   package struct Keys: Sendable {
     package var authority: Digest
     package var secrets: [Digest]
@@ -93,7 +94,8 @@ extension ObservedState {
     }
   }
 
-  /// The digest of the CA that all hosts must trust; nil if there is none, or Amazon EKS has it.
+  /// The digest of the CA that all hosts must trust; nil if there is none, or Amazon EKS manages
+  /// it.
   package var authority: Digest? { keys?.authority ?? record.owner }
   package var newCredentials: [String] { keys?.changes ?? [] }
   package var renewsAdmin: Bool { keys?.renewsAdmin == true }

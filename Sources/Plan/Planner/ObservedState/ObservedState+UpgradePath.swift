@@ -11,9 +11,9 @@ extension ObservedState {
   ///
   /// The planner chooses it before all state is read, because the remaining reads depend on it.
   package struct UpgradePath: Sendable {
-    /// The spec, at the release that this plan brings.
+    /// The spec, with the release that this plan installs.
     package var cluster: ClusterSpec
-    /// The specs of the upgrades that are still ahead; the last is the user's.
+    /// The specs of the remaining upgrades; the last is the user's spec.
     package var route: [ClusterSpec]
     package var etcd: EtcdPlan?
     package var later: [LaterUpgrade] = []
@@ -35,7 +35,7 @@ extension ObservedState {
     return with(rest)
   }
 
-  /// Returns the observed state with one more later upgrade, whose own observed state is `next`.
+  /// Returns the observed state with another upgrade appended, whose observed state is `next`.
   package func followed(by next: ObservedState, objects: [ObjectChange]) -> Self {
     var longer = upgradePath
     var upgrade = LaterUpgrade(next)
@@ -52,7 +52,8 @@ extension Planner {
     stops(observedState).filter { $0.begun == nil }.map(\.minor)
   }
 
-  /// Returns the observed state with the upgrade path; `patches` are those of `missingMinors`.
+  /// Returns the observed state with the upgrade path; `patches` has a release for each of the
+  /// `missingMinors`.
   /// - Throws: `Failure` or `Failures` if a `PreflightCheck` applies.
   package static func routed(
     _ observedState: ObservedState,
@@ -69,9 +70,9 @@ extension Planner {
     return routed
   }
 
-  /// Returns the observed state with the members of etcd, and their plan for the first spec on the
+  /// Returns the observed state with the etcd members, and the etcd plan for the first spec on the
   /// upgrade path.
-  /// - Throws: `Failure` (`state`) if there is no safe way.
+  /// - Throws: `Failure` (`state`) if no safe plan exists.
   package static func planningEtcd(_ observedState: ObservedState, members: EtcdObservation) throws
     -> ObservedState
   {

@@ -29,9 +29,10 @@ package struct ObservedState: Sendable {
   package private(set) var leaving: Leaving?
   /// Read only if pods may have to move.
   package private(set) var moves: Moves?
-  /// The services in the API; read only if the spec takes addresses or node ports away.
+  /// The Services in the API; read only if the spec shrinks the service network or the node port
+  /// range.
   package private(set) var services: [ServerChanges.Service]?
-  /// The warnings of all readings so far.
+  /// The warnings from all parts read so far.
   package private(set) var warnings: [String] = []
 
   package init(_ cluster: ClusterSpec, record: Record) {
@@ -95,7 +96,7 @@ extension ObservedState {
   /// The release that the cluster runs; nil if that is unknown.
   package var release: KubernetesVersion? { running?.releases.values.min() }
 
-  /// Whether a member of etcd connects to the others from another address than its own.
+  /// Whether an etcd member connects to its peers from a source address that is not its own.
   package var hasHiddenMember: Bool {
     cluster.hosts(with: .etcd).contains {
       (facts[$0.name] ?? recordedFacts[$0.name])?.hiddenAddresses?.contains($0.nodeIP) == true
@@ -124,7 +125,7 @@ extension ObservedState {
     }
   }
 
-  /// The binaries that the changes of the hosts install.
+  /// The binaries that the host changes install.
   package var newBinaries: [String: [Binary]] {
     var binaries: [String: [Binary]] = [:]
     for host in hosts {

@@ -49,13 +49,13 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var leftovers: [String] = []
   /// The warnings that users should read before they confirm.
   package var warnings: [String] = []
-  /// The warning that says that a newer spec was applied.
+  /// The warning that a newer spec than this one was already applied.
   package var rollback: String?
   /// The fingerprint of each SSH host key that this run trusts for the first time, by host name.
   package var newHostKeys: [String: String] = [:]
   /// Whether the operator's own certificate is among the credentials.
   package var renewsAdmin = false
-  /// The control planes that are removed, and that kubeconfigs may name.
+  /// The control planes that are being removed, and that kubeconfigs may point to.
   package var endingServers: [String] = []
   /// The differences from the spec, by stage.
   package var stages: [PlannedStage]
@@ -64,7 +64,7 @@ package struct ClusterPlan: Sendable, Equatable, Encodable {
   package var next = Next.done
   /// The upgrades that follow in the same run.
   package var later: [LaterUpgrade] = []
-  /// Hosts that have left the spec, which leave the cluster when everything else works.
+  /// Hosts that were removed from the spec; they leave the cluster once everything else works.
   package var leaving: [LeavingHost] = []
   /// The irreversible losses, including those of later upgrades.
   package var losses: [Loss] = []

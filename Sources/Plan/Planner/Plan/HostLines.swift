@@ -7,7 +7,7 @@ struct HostLines {
   /// A change that one or more hosts have.
   private struct Entry {
     var change: Change
-    /// The difference of the contents, if it is shown.
+    /// The content diff, if it is shown.
     var diff: String?
     var hosts: [String]
     var isDifferent = false
@@ -41,7 +41,7 @@ struct HostLines {
     if entries[index].change.summary != change.summary { entries[index].isDifferent = true }
   }
 
-  /// The changes of the same hosts appear together, below their names.
+  /// The lines, with changes that affect the same hosts grouped below the host names.
   var text: [String] {
     var groups: [(hosts: [String], entries: [Entry])] = []
     var indices: [[String]: Int] = [:]

@@ -17,7 +17,7 @@ package struct HostPlan: Sendable, Equatable, Encodable {
 
   /// Whether a kubelet that keeps running gets new AWS credentials.
   ///
-  /// It uses them only when its present token expires, up to 15 minutes later.
+  /// The kubelet uses them only when its current token expires, up to 15 minutes later.
   package var renewsCredentials: Bool {
     changes.contains { HybridNode.isCredential($0.id) }
       && !changes.contains { $0.id == Planner.kubeletUnit }

@@ -46,7 +46,7 @@ extension HostState {
       .map { ResourceID(kind: Unit.kind, name: $0) } + [Planner.kubeletUnit]
   )
 
-  /// Returns the state with the restarts that bring back a node which somebody has deleted.
+  /// Returns the state with the restarts that re-register a deleted node.
   func registeringAgain() -> HostState {
     restarting(
       Self.registering,
@@ -55,7 +55,7 @@ extension HostState {
     )
   }
 
-  /// Returns the state with the restart that brings back Kubernetes' own roles and bindings.
+  /// Returns the state with the restart that recreates Kubernetes' built-in roles and bindings.
   func restoringBuiltInRoles() -> HostState {
     restarting(
       [ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")],
@@ -74,7 +74,7 @@ extension HostState {
     return state
   }
 
-  /// Compares what a host should have with what it has, and with what its manifest lists.
+  /// Compares a host's desired resources with its actual resources and its manifest.
   ///
   /// `podLimit` is the number of pods that its node accepts now, if the API has reported it.
   /// `policies` are the resource manager policies in the kubelet's state files. `editsManagers`
@@ -108,7 +108,7 @@ extension HostState {
     markPodLimit(running: podLimit, manifest)
   }
 
-  /// Returns what a file has on the host, and what it should have; nil if either is unknown.
+  /// Returns a file's current and desired contents; nil if either is unknown.
   func contents(of usualPath: String) -> (id: ResourceID, old: [UInt8], new: [UInt8])? {
     guard let file = file(usualPath), let found = observed[file.id] else { return nil }
     // Contents are read only if they differ.

@@ -6,9 +6,9 @@ import Values
 
 /// The labels, taints and annotations that Kubewright set on a node.
 ///
-/// If a later spec lacks one of them, `up` removes it; others stay. The record is in the state directory
-/// and not on the node, because a kubelet may annotate its own node: it could make `up` remove a taint
-/// that keeps pods away.
+/// `up` removes any of them that a later spec drops, and leaves all others alone. The record is in
+/// the state directory and not on the node, because a kubelet may annotate its own node: it could
+/// make `up` remove a taint that keeps pods away.
 package struct ManagedNodeLabels: Sendable, Equatable, Codable {
   /// The sorted keys.
   package let labels: [String]

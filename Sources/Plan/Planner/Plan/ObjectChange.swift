@@ -8,7 +8,7 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   /// `clusterrolebinding/kubewright:apiserver-to-kubelet`, `node/worker-1`.
   package var name: String
   package var summary: String
-  /// The difference as text, without secrets.
+  /// The diff, without secrets.
   package var diff: String?
   package var reason: String
   /// For a change to a Node, the name of its host, if that host remains a node.
@@ -35,7 +35,7 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   /// Whether this is a removal that waits until the end, when the replacing workloads are running.
   package var followsRollouts: Bool = false
 
-  /// When a change is made; those of a chart follow the order of the cases.
+  /// When a change is made; a chart's changes run in the order of these cases.
   package enum Phase: Sendable, Comparable, CaseIterable {
     /// The installation or upgrade itself.
     case release

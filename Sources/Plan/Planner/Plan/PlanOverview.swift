@@ -4,10 +4,10 @@ import Components
 import Resources
 import Values
 
-/// The plan of a new cluster, or of new workers, on one screen.
+/// A one-screen summary of the plan for a new cluster or new workers.
 ///
-/// It names services and packages, and counts the other new things. Whatever changes something that
-/// the hosts have already keeps its own line.
+/// It names services and packages, and only counts other new resources. Every change to an existing
+/// resource keeps its own line.
 package enum PlanOverview {
   /// Whether the plan only adds hosts and disrupts no others.
   ///
@@ -107,7 +107,7 @@ package enum PlanOverview {
     id.kind == Package.kind || id.service != nil
   }
 
-  /// How many other things are new; one that several hosts get counts once.
+  /// Counts the other new resources; a resource that several hosts get counts once.
   private static func counted(_ plans: [HostPlan], credentials: Int, objects: Int) -> [String] {
     let ids = Set(plans.flatMap(\.changes).filter(isOnlyNew).map(\.id))
     let nouns = [

@@ -8,7 +8,7 @@ import Values
 
 /// Says in a few lines what a plan does to the cluster.
 ///
-/// The lines are for people: neither confirmation nor loss detection depends on them.
+/// The lines are informational: neither confirmation nor loss detection depends on them.
 struct PlanSummary {
   /// An action of a host, worded for one host and for several.
   private struct HostAction: Hashable {
@@ -64,7 +64,7 @@ struct PlanSummary {
     return sections.flatMap(\.self)
   }
 
-  /// The hosts that are new to a running cluster, and become nothing but workers.
+  /// The hosts that join a running cluster with only the worker role.
   var newWorkers: [String] {
     plan.isFirst ? [] : hosts.hosts { isNew($0) && gainedRoles(of: $0) == [.worker] }
   }
@@ -91,7 +91,7 @@ struct PlanSummary {
       + snapshots
   }
 
-  /// Returns one line for all hosts that do the same.
+  /// Returns one line for each group of hosts with the same action.
   private func grouped(_ deeds: (HostPlan) -> [HostAction]) -> [String] {
     let all: [(deed: HostAction, host: String)] = hosts.flatMap { host in
       deeds(host).map { ($0, host.host) }

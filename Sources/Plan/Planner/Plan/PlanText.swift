@@ -175,7 +175,7 @@ package enum PlanText {
     }
   }
 
-  /// Returns a list after `start`, in lines that fit a terminal; none if it is empty.
+  /// Returns `start` and the list, wrapped to the terminal width; no lines if the list is empty.
   static func wrapped(_ start: String, _ items: [String], width: Int = 80, indent: Int? = nil)
     -> [String]
   {

@@ -9,10 +9,11 @@ import Values
 package enum Planner {
   /// Returns the stages in which something changes.
   ///
-  /// Hosts that are `joining` a running etcd cluster change one at a time, before its members do, or
-  /// after them with `joinLast`. Of the members, `unhealthy` ones change first, and the `leader` last.
-  /// With `restartsTogether`, control planes and members do not wait for each other. `workersAtOnce` is
-  /// nil for a tenth of the workers; the nodes of those that are `notReady` do not work now.
+  /// Hosts that are `joining` a running etcd cluster change one at a time, before the existing
+  /// members, or after them with `joinLast`. Among the members, the `unhealthy` change first, and
+  /// the `leader` last. With `restartsTogether`, control planes and members do not wait for each
+  /// other. A nil `workersAtOnce` means a tenth of the workers. `notReady` lists the workers whose
+  /// nodes do not work now.
   package static func stages(
     hosts: [HostState],
     objects: [Stage: [ObjectChange]],
@@ -156,8 +157,8 @@ package enum Planner {
     }
     let guarded = guardedUnits(of: .controlPlane) + guardedUnits(of: .etcd)
     if guarded.contains(where: { isUnit($0, in: removed) }) { return .controlPlane }
-    // The local load balancer stops when the kubelet gets another API server: one on this host at
-    // the same port, or the one in its new kubeconfig.
+    // The local load balancer stops when the kubelet switches to another API server: a local API
+    // server on the same port, or the server in its new kubeconfig.
     if isUnit(LocalLoadBalancer.unit, in: removed) {
       let becomesServer = isUnit("kube-apiserver.service", in: host.desired.map(\.resource.id))
       return becomesServer ? .controlPlane : .workers

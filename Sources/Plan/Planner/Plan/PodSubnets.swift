@@ -5,7 +5,7 @@ package import Values
 
 /// Assigns a permanent pod subnet to every host.
 ///
-/// It reuses the subnets of hosts that left only if no other is free.
+/// It reuses the subnets of removed hosts only if no other subnet is free.
 package enum PodSubnets {
   /// Returns the subnets of all hosts, by host name.
   ///
@@ -24,7 +24,7 @@ package enum PodSubnets {
       throw Failure(
         .invalidInput,
         host: host,
-        "a running cluster cannot change between one IP family and two",
+        "a running cluster cannot change between single-stack and dual-stack",
         why: "Kubernetes never changes the pod subnet of a node, which is \(subnets)",
         remedy: "restore the previous nodeIP, podCIDR and serviceCIDR, or create another cluster"
       )
@@ -71,7 +71,7 @@ package enum PodSubnets {
         throw Failure(
           .invalidInput,
           host: host,
-          "the host's pod subnet \(subnet) does not have the length /\(network.nodePrefix) of "
+          "the host's pod subnet \(subnet) does not have the prefix /\(network.nodePrefix) of "
             + "network.nodePrefix",
           remedy:
             "restore the previous nodePrefix: the subnets of a running cluster cannot change"

@@ -45,8 +45,8 @@ package struct ReportedNodes: Sendable {
         continue
       }
       if let reported = node.podSubnet, reported != recorded[node.name] {
-        // A spec host without a recorded subnet keeps the reported one unchecked. `PodSubnets` then
-        // fails if the spec's pod network does not match it.
+        // If a host of the spec has no recorded subnet, its node's reported subnet is kept
+        // unchecked. `PodSubnets` then fails if that subnet does not match the spec's pod network.
         let fault: String? =
           isHost && recorded[node.name] == nil
           ? nil : Self.fault(of: reported, for: node.name, owners, cluster.network)

@@ -5,8 +5,8 @@ import Resources
 
 /// Puts the change or removal of a file into the stage of the service that reads it.
 ///
-/// The first stage changes all hosts at once. A bad file would then break each of them at its next
-/// boot, although the run has stopped at the first one.
+/// The first stage changes all hosts at once. A bad file written there would break every host at
+/// its next boot, even if the run stopped at the first host.
 struct ServiceFiles {
   /// When a file is removed.
   enum Removal: Sendable, Equatable {

@@ -2,7 +2,7 @@
 
 /// Renders steps, with one line for consecutive steps on the same hosts.
 package enum StepText {
-  /// Returns the lines; without `isComplete` only the first ones.
+  /// Returns the lines; the list is truncated unless `isComplete`.
   package static func lines(_ steps: [Step], isComplete: Bool = false) -> [String] {
     var groups: [(hosts: [String], words: [String])] = []
     var previous: Step?

@@ -7,9 +7,9 @@ import Values
 
 /// Puts workers into batches.
 ///
-/// Nodes whose services restart, or that get other AWS credentials, follow one another: one first,
-/// to see whether the change works, then `size` of them at a time, by default a tenth. New nodes
-/// have no pods yet. Nodes that leave come last, when the others can take their pods.
+/// Nodes whose services restart, or whose AWS credentials change, are rolled out in order: one
+/// canary first, then `size` nodes at a time, by default a tenth. New nodes have no pods yet. Nodes
+/// being removed come last, when the other nodes can take their pods.
 ///
 /// Nodes that are down change together, so that none waits for another whose repair fails. They
 /// come before any new setting reaches a working node, because that setting may have broken them.

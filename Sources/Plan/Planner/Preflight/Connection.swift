@@ -7,7 +7,7 @@ package enum Connection: String, Sendable {
   case closed
   /// The connection timed out, so something drops the packets.
   case silent
-  /// A firewall or a router has answered that the target cannot be reached.
+  /// A firewall or a router has reported the target as unreachable.
   case rejected
   /// The host, or a router, has no route to the address.
   case unrouted

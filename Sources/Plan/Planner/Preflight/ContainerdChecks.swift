@@ -11,7 +11,8 @@ package import Values
 package enum ContainerdChecks {
   static let remedy = "set runtime.containerd.source to project"
 
-  /// Whether a new host should get upstream containerd, because its own is missing or too old.
+  /// Whether a new host should get upstream containerd, because its distribution's is missing or
+  /// too old.
   package static func prefersProject(_ facts: HostFacts, at minor: Minor) -> Bool {
     let catalog = Catalog.standard
     guard facts.tools["dockerd"] == nil, catalog.has(.criV1, at: minor),
@@ -49,7 +50,7 @@ package enum ContainerdChecks {
       let what = "\(whose) containerd \(release) \(what)"
       return [Failure(.preflight, host: host.name, what, why: why, remedy: remedy)]
     }
-    let back = "take out runtime.containerd.source"
+    let back = "remove runtime.containerd.source"
     if isProjects, !Catalog.publishedArchitectures.contains(facts.architecture) {
       return fault("is not published for \(facts.architecture.rawValue)", remedy: back)
     }
@@ -71,7 +72,8 @@ package enum ContainerdChecks {
     )
   }
 
-  /// Returns the errors of hosts whose containers would not survive another source of containerd.
+  /// Returns the errors for hosts whose containers would not survive a change of containerd's
+  /// source.
   static func sourceFaults(_ observedState: ObservedState) -> [Failure] {
     observedState.hosts.compactMap { host in
       guard let facts = observedState.facts[host.host], observedState.workers.contains(host.host),
@@ -82,8 +84,8 @@ package enum ContainerdChecks {
       }
       if change.action == .create, facts.tools["dockerd"] != nil {
         return fault(
-          "has Docker, which would get the project's containerd too",
-          why: "each release of Docker is made for the containerd of its own packages",
+          "has Docker, which would also switch to upstream containerd",
+          why: "each Docker release is built for the containerd in Docker's packages",
           remedy: "remove Docker; or keep runtime.containerd.source at distribution for this host, "
             + "and get containerd 2 with Docker's own packages"
         )
@@ -122,7 +124,7 @@ package enum ContainerdChecks {
       }
       return fault(
         "cannot go back to its distribution's containerd while it is a node",
-        why: "its pods need the binaries of the project's containerd",
+        why: "its pods need the upstream containerd binaries",
         remedy: "\(remedy) again, or run `kubewright reset --host \(host.host)` first"
           + observedState.cluster.caution(beforeResetOf: host.host)
       )

@@ -4,7 +4,7 @@ import Components
 import Resources
 import Values
 
-/// Finds the changes of a plan that put clear text where users may not expect it.
+/// Finds planned changes that write plaintext secrets where users may not expect them.
 enum DecryptedFiles {
   static func warnings(of hosts: [HostState]) -> [String] {
     var found: [(host: String, text: String)] = []

@@ -5,7 +5,7 @@ import Facts
 import Resources
 import Values
 
-/// Finds the changes of a plan that discard what somebody else has set on a host.
+/// Finds planned changes that overwrite settings which somebody else made on a host.
 struct DiscardedSettings {
   private let host: HostState
   private let facts: HostFacts
@@ -47,7 +47,7 @@ struct DiscardedSettings {
     name: "/etc/containerd/config.toml"
   )
 
-  /// Whether the host has something else at the path of a file, a binary or a link.
+  /// Whether a file, binary or symlink would replace something else at its path.
   private func replaces(_ resource: Resource) -> Bool {
     guard let found = host.observed[resource.id], found.exists else { return false }
     return switch resource {
@@ -87,7 +87,7 @@ struct DiscardedSettings {
     return "`up` discards changes that were made on the host to \(paths.joined(separator: ", "))"
   }
 
-  /// The keys that Kubewright sets to what the cluster needs, whatever the host had.
+  /// The keys that Kubewright always sets to the values that the cluster needs.
   private static let clusterKeys: Set<Substring> = [
     "version", "sandbox_image", "sandbox", "SystemdCgroup", "restrict_oom_score_adj", "bin_dir",
     "bin_dirs", "conf_dir",

@@ -79,7 +79,7 @@ package enum EKSChecks {
           .preflight,
           host: host.name,
           "cannot read its instance metadata",
-          why: problem ?? "a worker of EKS takes its name, address and role from there",
+          why: problem ?? "an EKS worker gets its name, address and role from there",
           remedy: "use an EC2 instance with metadata enabled; for hosts reached over SSH, set "
             + "`AllowTcpForwarding yes` in their sshd_config"
         )
@@ -152,7 +152,7 @@ package enum EKSChecks {
         why: "the nodes of the cluster \(name) have \(family) addresses",
         remedy: isWritten
           ? "remove nodeIP from the spec: the instance metadata has the right address"
-          : "assign one to its first network interface, whose subnet needs an IPv6 network:\n"
+          : "assign an address to its first interface, whose subnet needs an IPv6 network:\n"
             + "aws ec2 assign-ipv6-addresses --ipv6-address-count 1 --network-interface-id ID"
             + " --region \(instance.region)"
       )
@@ -186,8 +186,8 @@ package enum EKSChecks {
     )
   }
 
-  /// Returns warnings that say until when EKS accepts a kubelet that is tested with the hosts'
-  /// kernels.
+  /// Returns warnings with the date after which EKS accepts no kubelet that is tested with the
+  /// hosts' kernels.
   package static func kernelWarnings(cluster: ClusterSpec, facts: [String: HostFacts]) -> [Failure]
   {
     let catalog = Catalog.standard

@@ -4,7 +4,7 @@ import Facts
 package import Spec
 package import Values
 
-/// The result of a connection from a host to the endpoint of the spec.
+/// The result of a host's attempt to connect to the spec's API endpoint.
 package enum EndpointStatus: Sendable, Equatable {
   /// An API server of this cluster.
   case ours

@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// Checks that the packet filters of hosts can let the cluster through.
+/// Checks that the hosts' firewalls can allow cluster traffic.
 enum FilterChecks {
   /// Returns errors for firewalls that block the cluster and that Kubewright cannot configure.
   ///
@@ -57,7 +57,7 @@ enum FilterChecks {
       .preflight,
       host: host.name,
       "the nftables chain \(chain.place) blocks "
-        + (chain.hook == .input ? "ports of the cluster" : "traffic of pods"),
+        + (chain.hook == .input ? "the cluster's ports" : "pod traffic"),
       why: "no other chain can accept what it blocks; these rules are missing:\n"
         + lines.joined(separator: "\n"),
       remedy: "add these rules, also to the file that defines the chain (/etc/nftables.conf)"
@@ -69,7 +69,7 @@ enum FilterChecks {
     _ host: HostSpec,
     in cluster: ClusterSpec
   ) -> [(match: String, use: String)] {
-    // The hosts reach each other by their first addresses.
+    // The hosts reach each other at their primary addresses.
     let family = host.nodeIP.family
     guard chain.filters(family) else { return [] }
     return cluster.openPorts(of: host).filter {

@@ -49,7 +49,7 @@ package struct HandlerFiles {
     {
       warnings.append(
         "\(host.host) gets an old Kata Containers without security fixes, because the current "
-          + "release needs a newer kernel: run hostile pods on a distribution such as AlmaLinux 9"
+          + "release needs a newer kernel: run untrusted pods on a distribution such as AlmaLinux 9"
       )
     }
     guard let observed = host.observed[archive.id], UnpackedArchive.isForeign(observed) else {
@@ -61,7 +61,7 @@ package struct HandlerFiles {
         host: host.host,
         "\(archive.directory) exists, and Kubewright did not create it",
         why: "Kubewright installs this handler there",
-        remedy: "name the shim in that directory as the handler's runtime, or remove the directory"
+        remedy: "use the shim in that directory as the handler's runtime, or remove the directory"
       )
     )
   }

@@ -53,7 +53,7 @@ struct HandlerRequirements {
 
   private func installation(of archive: HandlerArchive) -> Failure? {
     let what = "cannot run the \(archive.title) that Kubewright installs"
-    let older = "install an older \(archive.title), and name its shim as the handler's runtime"
+    let older = "install an older \(archive.title), and use its shim as the handler's runtime"
     guard archive.architectures.contains(facts.architecture) else {
       let kernel = archive == .legacyKata ? " with Linux \(TerminalText.escape(facts.kernel))" : ""
       return fault(

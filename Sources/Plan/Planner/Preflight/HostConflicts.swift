@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// Something on a host that collides with the cluster.
+/// Something on a host that conflicts with the cluster.
 struct Conflict {
   enum Severity {
     /// The cluster or the host would not work.
@@ -40,8 +40,8 @@ struct ProbedHost {
 
 /// Compares the existing setup of hosts with the cluster's requirements.
 ///
-/// Only a new host is refused. For the others, a conflict is a warning, because `up` must still
-/// renew their certificates.
+/// A conflict is an error only on a new host. On existing hosts it is a warning, because `up` must
+/// still renew their certificates.
 struct HostConflicts {
   private(set) var faults: [Failure] = []
   private(set) var warnings: [String] = []
@@ -121,7 +121,7 @@ struct HostConflicts {
         .doubtful,
         "shares the product UUID \(uuid) with another host",
         why: "some storage drivers and pod networks tell nodes apart by it",
-        remedy: "give each virtual machine its own UUID if you use one of them"
+        remedy: "give each virtual machine its own UUID if you use such software"
       )
     ]
   }

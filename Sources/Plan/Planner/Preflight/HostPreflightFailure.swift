@@ -4,7 +4,8 @@ package import Facts
 package import Spec
 package import Values
 
-/// A preflight check result of `up` for a host of a running cluster, used in a diagnosis.
+/// The result of one of `up`'s preflight checks on a host of a running cluster, used in a
+/// diagnosis.
 ///
 /// It comes from `PreflightCheck.all` and `HostConflicts`, so a new check there is a finding too.
 package struct HostPreflightFailure: Sendable {

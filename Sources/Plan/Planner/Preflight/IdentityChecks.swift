@@ -5,7 +5,7 @@ package import Facts
 import Spec
 import Values
 
-/// Checks that the address of each host leads to a machine of this cluster, and to the right one.
+/// Checks that each host's address belongs to the expected machine of this cluster.
 package enum IdentityChecks {
   /// Returns an error for each host that trusts another cluster CA, or has joined under another
   /// name.
@@ -52,7 +52,7 @@ package enum IdentityChecks {
       if let own = observedState.authority, let owner = facts.owner, owner != own {
         let why: String = "the host trusts the CA \(owner.short), not \(own.short)"
         var failure: Failure = KeyChecks.foreignCA(observedState.cluster.name, host: host, why: why)
-        // If any host trusts this state directory's CA, the fault is with this host, not the
+        // If any other host trusts this state directory's CA, this host is at fault, not the
         // directory.
         if observedState.facts.values.contains(where: { $0.owner == own }) {
           failure.kind = .preflight

@@ -10,7 +10,7 @@ package import Values
 ///
 /// `up` would remove the old component from all hosts before it installs the new one.
 package enum ImmutableSettingChecks {
-  /// Returns the errors of a host that has `previous` and would get `wanted`.
+  /// Returns the errors for a host that would change from `previous` to `wanted`.
   package static func faults(
     of host: String,
     in cluster: ClusterSpec,
@@ -101,8 +101,8 @@ package enum ImmutableSettingChecks {
           .preflight,
           "network.cni.type \(type.rawValue) is not the cluster's pod network",
           why: previous.podNetwork == .none
-            ? "its nodes wait for a network that you install, or have one"
-            : "running pods are connected by the type \(previous.podNetwork.rawValue)",
+            ? "its nodes use or wait for a pod network that you install"
+            : "running pods use the network type \(previous.podNetwork.rawValue)",
           remedy:
             "restore the previous cni.type: the pod network of a running cluster cannot change; a "
             + "cluster without data can be recreated with `kubewright reset` and `kubewright up`"
@@ -136,8 +136,8 @@ package enum ImmutableSettingChecks {
     return faults
   }
 
-  /// Returns an error for each directory in the place of a link: `up` would stop there, because it
-  /// never deletes a directory that it does not own.
+  /// Returns an error for each directory where a symlink is needed: `up` would stop there, because
+  /// it never deletes a directory that it does not own.
   package static func directoryBlockers(of host: HostState) -> [Failure] {
     let removed = host.changes.filter { $0.action == .remove }.map(\.id)
     return host.desired.compactMap { item in
@@ -148,7 +148,7 @@ package enum ImmutableSettingChecks {
       return Failure(
         .preflight,
         host: host.host,
-        "\(link.path) is a directory, and Kubewright needs a link to \(link.target) there",
+        "\(link.path) is a directory, and Kubewright needs a symlink to \(link.target) there",
         why: item.resource.reason,
         remedy:
           "stop the processes that use the directory, move it to \(link.target), and run "

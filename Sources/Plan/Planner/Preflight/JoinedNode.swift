@@ -78,12 +78,12 @@ struct JoinedNode {
       host: host.host,
       "the service network of the cluster \(membership.cluster) is unknown",
       why: "pods on this host use the DNS server \(server.old), not \(server.new)",
-      remedy: "set spec.controlPlane.eks.serviceCIDR to the network that has this address"
+      remedy: "set spec.controlPlane.eks.serviceCIDR to the network that contains this address"
     )
   }
 
-  /// Returns the value after `key` in a file of the host and in the one that it would get; nil if
-  /// they are the same, or if one has no such value.
+  /// Returns the value after `key` in a file's current and desired contents; nil if the values are
+  /// equal, or if either is missing.
   private func change(of key: String, in path: String) -> (old: String, new: String)? {
     func value(in text: [UInt8]) -> String? {
       let text = String(decoding: text, as: UTF8.self)
@@ -99,8 +99,7 @@ struct JoinedNode {
     return (old, new)
   }
 
-  /// Returns the contents of a file on the host, and those that it would get; nil if they are the
-  /// same.
+  /// Returns a file's current and desired contents; nil if they are equal.
   private func contents(of path: String) -> (old: [UInt8], new: [UInt8])? {
     for case .file(let file) in host.desired.map(\.resource) where file.path.hasSuffix(path) {
       // Contents are read only if they differ.

@@ -25,7 +25,8 @@ struct KernelConflicts {
 
   /// The conflict if the host needs gVisor, but its memory pages are not 4 KiB.
   ///
-  /// The Raspberry Pi's own 4 KiB kernel is no fix, because it has 39-bit addresses instead of 48.
+  /// The Raspberry Pi's own 4 KiB kernel does not help, because it has 39-bit addresses instead of
+  /// 48-bit.
   ///
   /// Source: google/gvisor issues 8196 and 9618.
   private var pageSize: Conflict? {

@@ -57,7 +57,7 @@ package enum KeyChecks {
     )
   }
 
-  /// Returns an error if the hosts trust another cluster CA than the one in this state directory.
+  /// Returns an error if the hosts trust a different cluster CA than this state directory's.
   ///
   /// New certificates would lock out every host. If only one host has a different CA file, and no
   /// other cluster owns that host, this is drift, which `up` repairs.

@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// Finds what other installers and pod networks have left on a host.
+/// Finds what other installers and pod networks have left behind on a host.
 struct Leftovers {
   let cluster: ClusterSpec
   let host: ProbedHost
@@ -62,7 +62,7 @@ struct Leftovers {
     return Conflict(
       .fatal,
       "has interfaces of another pod network: \(names.joined(separator: ", "))",
-      why: "their addresses, routes and rules would capture the traffic of pods",
+      why: "their addresses, routes and rules would capture pod traffic",
       remedy: "remove that network's software, and reboot the host"
     )
   }

@@ -78,7 +78,7 @@ package enum MachineChecks {
         "has a cluster that Kubewright did not install",
         why: facts.foreign.joined(separator: ", "),
         remedy:
-          "`kubewright adopt` takes over a cluster of kubeadm, or one made by hand; remove any "
+          "`kubewright adopt` takes over a kubeadm or manually installed cluster; remove any "
           + "other cluster with its own tool first, and delete these paths if they remain"
       )
     }
@@ -167,13 +167,13 @@ package enum MachineChecks {
     )
   }
 
-  /// Seconds that a host's clock may differ from the operator's.
+  /// The maximum clock skew between a host and the operator's machine, in seconds.
   package static let maximumClockSkew = 60
 
   /// MiB of disk space for binaries, images and a new etcd.
   package static let minimumFreeMiB = 1024
 
-  /// The minimum free MiB of a root file system in memory, if binaries and etcd's data are on
+  /// The minimum free MiB on an in-memory root file system, if binaries and etcd's data are on
   /// flash.
   package static let minimumFreeInMemoryMiB = 128
 }

@@ -68,7 +68,7 @@ struct NetworkConflicts {
       .doubtful,
       what,
       why: why,
-      remedy: "if there are any, set \(key) to other addresses"
+      remedy: "if such machines exist, set \(key) to other addresses"
     )
   }
 

@@ -2,7 +2,7 @@
 
 import Values
 
-/// The entries of NO_PROXY, as Go programs read them.
+/// The entries of NO_PROXY, as Go programs parse them.
 ///
 /// An entry with a port does not count, because a cluster uses several ports of each host.
 ///
@@ -27,7 +27,7 @@ struct NoProxy {
     entries.contains("*") || networks.contains { $0.includes(network) }
   }
 
-  /// Whether connections to an address or a DNS name are direct.
+  /// Whether connections to an address or a DNS name bypass the proxy.
   func covers(host: String) -> Bool {
     if let address = IPAddress(host) { return address.isLoopback || covers(CIDR(only: address)) }
     let name = host.lowercased()

@@ -7,7 +7,7 @@ import Values
 
 /// Refuses the changes that are not safe during an `Outage`.
 ///
-/// `EtcdPlan` checks the quorum and the changes of members.
+/// `EtcdPlan` checks the quorum and membership changes.
 struct OutageChecks {
   private let observedState: ObservedState
   private let outage: Outage
@@ -43,7 +43,7 @@ struct OutageChecks {
   func fault(of plan: ClusterPlan) -> Failure? {
     if upgrades(plan) { return upgrade }
     if let etcd = observedState.etcd, etcd.healing.isEmpty {
-      // Only healthy members are protected, because a restart may repair a broken or full one.
+      // Only healthy members are protected, because a restart may repair a broken or full member.
       let working = etcd.present.filter { !etcd.unhealthy.contains($0) }
       let stopping = plan.hosts(in: .etcd).hosts(where: \.stopsMember).filter(working.contains)
       let action = "restart etcd on \(stopping.joined(separator: ", "))"

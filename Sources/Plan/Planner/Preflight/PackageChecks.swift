@@ -60,7 +60,8 @@ package enum PackageChecks {
     }
   }
 
-  /// Returns an error if a host needs packages, and yum would stop at a repository that is gone.
+  /// Returns an error if a host needs packages, and yum would fail on a repository that no longer
+  /// exists.
   package static func deadRepositoryFault(of host: HostState, facts: HostFacts?) -> Failure? {
     let coming = host.changes.filter { $0.action != .remove }.map(\.id)
     let packages = coming.filter { $0.kind == Package.kind }.map(\.name)
@@ -74,9 +75,10 @@ package enum PackageChecks {
       .preflight,
       host: host.host,
       "cannot install \(list(packages))",
-      why: "the mirrors of CentOS ended in July 2024, and are still in \(list(files))",
+      why: "the CentOS mirrors shut down in July 2024, but are still in \(list(files))",
       remedy:
-        "use the vault of CentOS: on the host, run `\(Shell.command(["sed", "-i", edit] + files))`; or replace "
+        "use the CentOS Vault: on the host, run "
+        + "`\(Shell.command(["sed", "-i", edit] + files))`; or replace "
         + "these files with system.files, as examples/clusters/centos-crio does"
     )
   }

@@ -7,19 +7,19 @@ import Values
 
 /// Why the routes of the pod network `bridge` will probably not connect the pods of two hosts.
 package enum PodNetworkBlocker: Sendable, Equatable {
-  /// The cloud drops packets with the addresses of pods.
+  /// The cloud's network drops packets that have pod addresses.
   case cloud(Cloud)
-  /// A router is between the two named hosts, and must know the pod subnets.
+  /// A router is between the two named hosts, and would need routes to the pod subnets.
   case subnets([String])
   /// A switch routes and announces only the interfaces of its own configuration.
   case switches
 
-  /// Returns the pod network that works in spite of the obstacle.
+  /// Returns the pod network that works despite this blocker.
   package func workaround(in network: NetworkSpec) -> CNIType {
     self == .switches && !network.hasIPv6 ? .vxlan : .flannel
   }
 
-  /// Returns nil if the facts show no obstacle, whatever pod network the spec has.
+  /// Returns nil if the facts show no blocker; the spec's pod network is not considered.
   package init?(cluster: ClusterSpec, facts: [String: HostFacts]) {
     // Control planes count because API servers connect to pods; etcd members do not.
     let hosts = cluster.hosts.filter { !$0.roles.isDisjoint(with: [.worker, .controlPlane]) }
@@ -32,8 +32,8 @@ package enum PodNetworkBlocker: Sendable, Equatable {
       self = .switches
       return
     }
-    // Hosts that announce an address of their loopback interface speak a routing protocol that can
-    // announce the pod subnets as well.
+    // Hosts that advertise a loopback interface address run a routing protocol that can advertise
+    // the pod subnets as well.
     let areRouted = hosts.contains { $0.facts.hiddenAddresses?.contains($0.spec.nodeIP) == true }
     guard !areRouted else { return nil }
     // A subnet that contains the lowest and highest addresses contains all of them.
@@ -63,10 +63,10 @@ package enum PodNetworkBlocker: Sendable, Equatable {
     let why =
       switch blocker {
       case .cloud(let cloud):
-        "the network of \(cloud.rawValue) usually drops packets with the addresses of pods"
+        "the network of \(cloud.rawValue) usually drops packets with pod addresses"
       case .subnets(let hosts):
         "\(hosts.joined(separator: " and ")) are in different subnets, and the routers between them "
-          + "would have to know the pod subnets"
+          + "would need routes to the pod subnets"
       case .switches: "EOS does not route to the Linux bridge of a switch's pods"
       }
     return "pods on different hosts will probably not reach each other: \(why); set "

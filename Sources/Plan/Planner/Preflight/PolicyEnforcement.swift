@@ -25,7 +25,7 @@ package enum PolicyEnforcement: Sendable {
     self = engine == .none ? .ends : .begins
   }
 
-  /// Returns what the plan says about `policies`, which are nil if the API does not answer.
+  /// Returns the plan's warning about `policies`, which is nil if the API does not answer.
   package func warning(about policies: [String]?) -> String? {
     let effect = "NetworkPolicy objects \(self == .begins ? "begin" : "cease") to apply"
     guard let policies else { return "all \(effect); the API does not list them now" }

@@ -4,7 +4,7 @@ package import Facts
 package import Spec
 import Values
 
-/// A connection that the cluster will need between a new host and another one.
+/// A connection that the cluster will need between a new host and another host.
 ///
 /// Nothing has to listen yet: a refused connection shows that packets arrive, and a timeout that
 /// they do not.
@@ -82,7 +82,7 @@ package struct PortProbe: Sendable {
     cluster.openPorts(of: host).contains { $0.clients == .members && $0.overlaps(.etcd) }
   }
 
-  /// Returns a warning for each kind of result among the probes that have not passed.
+  /// Returns a warning for each kind of probe failure.
   /// - Throws: `Failures` (`preflight`) if a host cannot join.
   package static func judge(_ outcomes: [Outcome], in cluster: ClusterSpec) throws -> [String] {
     let allow: String = "allow \(portList(of: cluster)) between the hosts, or correct their nodeIP"

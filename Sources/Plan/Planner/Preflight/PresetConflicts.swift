@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// Finds what keeps a preset, or the user's own pod network, from working on a worker.
+/// Finds conditions that prevent a preset, or the user's own pod network, from working on a worker.
 struct PresetConflicts {
   let cluster: ClusterSpec
   let host: ProbedHost
@@ -38,8 +38,8 @@ struct PresetConflicts {
     return Conflict(
       .doubtful,
       "its kernel may be too old for \(preset.title)",
-      why: "that needs the features of Linux \(oldest)",
-      remedy: "upgrade the kernel, unless your distribution has added them"
+      why: "it needs the features of Linux \(oldest)",
+      remedy: "upgrade the kernel, unless your distribution has backported them"
     )
   }
 
@@ -114,7 +114,7 @@ struct PresetConflicts {
     return Conflict(
       .doubtful,
       "its firewall may block LoadBalancer services",
-      why: "in the mode ipvs, their traffic passes the host's rules for incoming packets",
+      why: "in IPVS mode, their traffic goes through the host's INPUT chain",
       remedy: "open the ports of these services, or set network.proxy.mode to iptables or nftables"
     )
   }

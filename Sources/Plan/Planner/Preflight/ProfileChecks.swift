@@ -22,7 +22,7 @@ enum ProfileChecks {
       faults.append(
         fault(
           host,
-          "is a switch, which cannot join a cluster with IPv4 and IPv6",
+          "is a switch, which cannot join a dual-stack cluster",
           why: "Kubewright routes only IPv4 or IPv6 pods on Arista EOS",
           remedy: "give all hosts one address, or replace the switch by another host"
         )
@@ -42,7 +42,7 @@ enum ProfileChecks {
         fault(
           host,
           "has no `mke2fs` command: Kubewright keeps its files in an ext4 image on flash",
-          why: "/mnt/flash has the file system \(flash.fileSystem), without owners and links",
+          why: "/mnt/flash uses \(flash.fileSystem), which lacks file owners and links",
           remedy: "install e2fsprogs there, or mount a Linux file system at "
             + "\(FlashImage.mountPoint) at the start of /mnt/flash/rc.eos"
         )
@@ -80,7 +80,7 @@ enum ProfileChecks {
     }
   }
 
-  /// Returns an error if pods need volumes on nodes, but every worker loses its disk.
+  /// Returns an error if pods need local volumes, but no worker keeps its disk across reboots.
   static func storageFaults(of cluster: ClusterSpec, facts: [String: HostFacts]) -> [Failure] {
     guard cluster.addons.storage == .localPath, cluster.manages(.addons),
       cluster.hosts(with: .worker).allSatisfy({ $0.losesDisk(by: facts[$0.name]) })
@@ -115,7 +115,7 @@ enum ProfileChecks {
     }
     let mode = cluster.network.proxyMode
     var why: String?
-    // The mode userspace uses iptables too.
+    // The userspace mode uses iptables too.
     if facts.lacksForProxy.contains(mode == .userspace ? "iptables" : mode.rawValue) {
       why = "a test on the host failed"
     }
@@ -151,7 +151,7 @@ enum ProfileChecks {
         host,
         "its kernel has no module wireguard",
         why: "spec.network.cni.backend needs it",
-        remedy: "install it for the running kernel; Linux has it from 5.6 on"
+        remedy: "install it for the running kernel; Linux 5.6 and later include it"
       )
     ]
   }

@@ -42,7 +42,7 @@ enum RegistryChecks {
         host: host.name,
         "its containerd \(version) does not support the settings of spec.registries",
         why: "mirrors, CAs and plain HTTP need containerd \(first) or newer",
-        remedy: "\(ContainerdChecks.remedy), or leave only logins in spec.registries"
+        remedy: "\(ContainerdChecks.remedy), or keep only credentials in spec.registries"
       )
     ]
   }

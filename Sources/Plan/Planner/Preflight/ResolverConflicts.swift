@@ -9,7 +9,7 @@ import Values
 struct ResolverConflicts {
   /// Whether CoreDNS depends on the name servers of its node.
   private let isNeeded: Bool
-  /// Whether pods should resolve outside names, because a worker does.
+  /// Whether any worker resolves external names, so that pods are expected to resolve them too.
   private let anyResolves: Bool
 
   private static let remedy =

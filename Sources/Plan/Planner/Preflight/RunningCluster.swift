@@ -4,7 +4,7 @@ import Components
 package import Spec
 package import Values
 
-/// The state of a running cluster, as far as its API servers answer.
+/// The state of a running cluster, as far as its API servers report it.
 ///
 /// It rejects changes to the spec that would break the cluster.
 package struct RunningCluster: Sendable, Equatable {
@@ -40,16 +40,16 @@ package struct RunningCluster: Sendable, Equatable {
     }
   }
 
-  /// The release of each API server, by host name; if none is known, that of the newest kubelet.
+  /// The release of each API server, by host name; falls back to the newest kubelet's release.
   package var releases: [String: KubernetesVersion]
   /// The release of the last complete run, if no host has an API server that could report a
   /// release.
   ///
-  /// Another operator may have upgraded since, so it only forbids older minors.
+  /// Another operator may have upgraded since, so this value is only used to reject older minors.
   package var recorded: KubernetesVersion?
   /// The release that each etcd member runs, by host name.
   package var etcd: [String: KubernetesVersion]
-  /// The address of the service `kubernetes`, the first of the service network.
+  /// The address of the `kubernetes` Service, which is the first address of the service network.
   package var apiService: IPAddress?
   /// The networks of the ServiceCIDR `kubernetes`; none before Kubernetes 1.33.
   package var serviceNetworks: [CIDR] = []
@@ -59,7 +59,8 @@ package struct RunningCluster: Sendable, Equatable {
   package var nodes: [Node]?
   /// The host whose API server has listed the nodes.
   package var answeringServer: String?
-  /// The DNS server of pods, if no API server answered and no host has the spec's service network.
+  /// The pods' DNS server, if no API server answered and no host is configured with the spec's
+  /// service network.
   package var dnsServer: IPAddress?
   /// Whether all API servers are on hosts that lose the role.
   package var movesControlPlane = false
@@ -82,7 +83,7 @@ package struct RunningCluster: Sendable, Equatable {
     self.nodes = nodes
   }
 
-  /// The pod subnets of the nodes, by node name, which the API does not allow to change.
+  /// The nodes' pod subnets, by node name; they are immutable in the API.
   package var podSubnets: [String: PerFamily<CIDR>] {
     Dictionary(
       (nodes ?? []).compactMap { node in node.podSubnet.map { (node.name, $0) } },
@@ -94,7 +95,8 @@ package struct RunningCluster: Sendable, Equatable {
 
   /// Returns an error for each change in the spec that would break the cluster.
   ///
-  /// `holders` are the cluster's hosts that may have had other names; `new` hosts never were in it.
+  /// `holders` are the cluster's hosts that may have been renamed; `new` hosts were never in the
+  /// cluster.
   package func faults(
     of cluster: ClusterSpec,
     holders: Set<String>,
@@ -211,7 +213,7 @@ package struct RunningCluster: Sendable, Equatable {
     let addresses = Set(cluster.hosts.map(\.nodeIP) + previous)
     return apiServers.filter { !addresses.contains($0) }.sorted().map { address in
       "an API server of the cluster runs on \(address), which is not a host of the spec: clients still "
-        + "use it, and no upgrade reaches it; to remove it, run `kubewright reset --host` with a spec "
+        + "use it, and upgrades skip it; to remove it, run `kubewright reset --host` with a spec "
         + "that has the host, or `systemctl stop kube-apiserver; systemctl disable kube-apiserver` there"
     }
   }

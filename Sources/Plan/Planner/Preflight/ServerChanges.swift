@@ -6,7 +6,7 @@ import Resources
 import Spec
 package import Values
 
-/// Rejects settings of the API servers that do not fit the services and tokens that exist.
+/// Rejects API server settings that are incompatible with existing Services and tokens.
 package struct ServerChanges {
   /// The addresses and node ports of a service in the API.
   package struct Service: Sendable, Equatable {
@@ -113,7 +113,7 @@ package struct ServerChanges {
 
   private var strayAddresses: Failure? {
     let lost: [CIDR] = lostNetworks
-    return stray("network.serviceCIDR \(network.serviceCIDRs) lacks the addresses of services") {
+    return stray("network.serviceCIDR \(network.serviceCIDRs) excludes some service IPs in use") {
       $0.addresses.first { address in
         lost.contains { $0.contains(address) } && !network.hasServices(in: CIDR(only: address))
       }?.description
@@ -123,7 +123,7 @@ package struct ServerChanges {
   /// The error for node ports outside the new range, which firewalls would close.
   private var strayPorts: Failure? {
     let lost: [ClosedRange<Int>] = lostPorts
-    return stray("network.nodePorts lacks the ports of services") { service in
+    return stray("network.nodePorts excludes some node ports in use") { service in
       guard service.title != "kube-system/\(ReservedNodePorts.name)" else { return nil }
       return service.ports.first { port in
         lost.contains { $0.contains(port) } && !network.nodePorts.contains(port)

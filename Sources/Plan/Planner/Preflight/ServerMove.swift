@@ -12,7 +12,7 @@ extension ObservedState {
     return cluster.hosts.first { [$0.name, $0.nodeIP.description].contains(address) }
   }
 
-  /// The hosts whose API servers are removed, which breaks kubeconfigs that name them.
+  /// The hosts whose API servers are removed, which breaks kubeconfigs that point to them.
   ///
   /// It is empty if kubeconfigs use an endpoint or a virtual IP instead.
   var endingServers: [String] {
@@ -23,7 +23,8 @@ extension ObservedState {
       + hosts.map { HostPlan(host: $0.host, changes: $0.changes) }.hosts(where: \.removesAPIServer)
   }
 
-  /// The errors if working nodes would lose all their API servers before they learn the new ones.
+  /// The errors if working nodes would lose all their API servers before they get the new
+  /// addresses.
   ///
   /// If the previous servers do not listen, the nodes are already cut off, and the move is a
   /// repair. A server that listens but does not list the nodes may only be busy, so all nodes count
@@ -51,7 +52,7 @@ extension ObservedState {
       "\(NameList.of(cutOff)) would lose API access while the control plane moves",
       why:
         "it stops on \(NameList.of(previous)) before nodes learn its new address, and after about "
-        + "a minute services lose their pods there"
+        + "a minute services lose their endpoints there"
     )
     let repair: String =
       "\n  the API on \(NameList.of(previous)) did not list the nodes; if it is permanently "
@@ -71,7 +72,7 @@ extension HostState {
     HostPlan(host: host, changes: changes).action(of: service)
   }
 
-  /// Whether the kubelet gets another kubeconfig, and has no haproxy that serves it until then.
+  /// Whether the kubelet gets a new kubeconfig, and has no haproxy to keep it connected until then.
   fileprivate var mayChangeEndpoint: Bool {
     changes.contains { $0.id.name.hasSuffix("/kubelet.conf") }
       && !changes.contains { $0.id.name == LocalLoadBalancer.unit }

@@ -38,7 +38,7 @@ struct SystemConflicts {
     return Conflict(
       .doubtful,
       "its API server moves from port \(port) to \(cluster.controlPlane.port)",
-      why: "nodes lose API access until `up` has changed them too, and people need new kubeconfigs",
+      why: "nodes lose API access until `up` has changed them too, and users need new kubeconfigs",
       remedy: "set controlPlane.apiPort to \(port) to keep it"
     )
   }

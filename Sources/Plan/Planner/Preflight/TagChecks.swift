@@ -96,7 +96,7 @@ private struct TagCheck {
       return Failure(
         .preflight,
         host: host,
-        "its instance's tag \(key) is neither owned nor shared",
+        "its instance's tag \(key) must be `owned` or `shared`",
         why: "its value is '\(value)'",
         remedy: create([id])
       )
@@ -105,7 +105,8 @@ private struct TagCheck {
     return Failure(
       .preflight,
       host: host,
-      "its instance is tagged for another cluster than \(cluster): \(others.joined(separator: ", "))",
+      "its instance is tagged for a cluster other than \(cluster): "
+        + others.joined(separator: ", "),
       why: reason,
       remedy: "check that it is the right instance; if so:\n"
         + ([create([id])] + others.map { delete($0, from: id) }).joined(separator: "\n")

@@ -13,8 +13,8 @@ import Foundation
 
 /// Checks that the hosts trust the CAs of this state directory.
 ///
-/// An old copy of the directory, or an old backup, has only the CA from before `certs rotate-ca`. `up`
-/// would bring that back, and every host and pod would reject the others.
+/// An old copy of the directory, or an old backup, has only the CA from before `certs rotate-ca`.
+/// `up` would reinstall that CA, and hosts and pods would reject each other.
 package enum TrustedAuthority {
   private static let authorities: [(key: AuthorityName, value: String)] =
     ServerTrust.authorityFiles.sorted { $0.value < $1.value }
@@ -60,7 +60,7 @@ package enum TrustedAuthority {
     return first
   }
 
-  /// Prints the files for `fault(ofFiles:)`.
+  /// The script that prints the CA files for `fault(ofFiles:)`.
   package static let script: String =
     authorities.map { "head -c 65536 \($0.value) || :\necho \(separator)\n" }.joined()
 
@@ -87,7 +87,7 @@ package enum TrustedAuthority {
       host: host,
       "trusts a newer CA than this state directory has",
       why: "somebody has replaced the \(name.rawValue) CA since",
-      remedy: "use the newest state directory, or move this one away first\n  "
+      remedy: "use the newest state directory, or move this directory aside first\n  "
         + MissingKeys.remedy
     )
   }
@@ -107,7 +107,7 @@ package enum TrustedAuthority {
     return living.allSatisfy { $0.notBefore >= newest }
   }
 
-  /// Returns the certificates in a file, without the text that people write before them.
+  /// Returns the certificates in a PEM file, ignoring any comments before them.
   static func certificates(_ text: [UInt8]) -> Set<String> {
     let begin = "-----BEGIN CERTIFICATE-----"
     let end = "-----END CERTIFICATE-----"

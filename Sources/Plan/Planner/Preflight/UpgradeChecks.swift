@@ -6,7 +6,7 @@ import Facts
 package import Spec
 package import Values
 
-/// Checks each release that an upgrade passes.
+/// Checks each release on an upgrade path.
 package enum UpgradeChecks {
   /// Returns warnings about user-visible changes in the upgrade from `previous` to the spec's
   /// release.
@@ -76,7 +76,7 @@ package enum UpgradeChecks {
   /// Returns a warning if the run creates a cluster with a release past its end of life, or upgrades
   /// to one.
   ///
-  /// AWS supports the releases of EKS for longer.
+  /// AWS supports EKS releases for longer.
   package static func endOfLifeWarnings(_ observedState: ObservedState, at now: Timestamp)
     -> [String]
   {

@@ -5,7 +5,7 @@ package import Facts
 package import Spec
 package import Values
 
-/// Checks that the control-plane hosts can have the virtual IP, and that nobody else has it.
+/// Checks that the control-plane hosts can hold the virtual IP, and that no other machine uses it.
 package struct VirtualIPConflicts {
   private let cluster: ClusterSpec
   private let hosts: [ProbedHost]
@@ -26,7 +26,7 @@ package struct VirtualIPConflicts {
     }
   }
 
-  /// The errors that the facts show.
+  /// The errors that can be detected from the host facts alone.
   var faults: [Failure] {
     guard let address = cluster.controlPlane.virtualIP else { return endpointFaults }
     let own = servers.compactMap { fault(of: $0, address) }
@@ -45,7 +45,7 @@ package struct VirtualIPConflicts {
     return (host.spec.name, NeighborProbe.script(for: address, on: interface))
   }
 
-  /// Returns an error if the answer to `question` names a machine.
+  /// Returns an error if the output of the `question` script shows that a machine has the address.
   package func fault(in answer: String, of host: String) -> Failure? {
     guard let address = newAddress, let machine = NeighborProbe.hardwareAddress(in: answer) else {
       return nil
@@ -76,7 +76,7 @@ package struct VirtualIPConflicts {
     return Failure(
       .preflight,
       host: host.spec.name,
-      "its own keepalived collides with the virtual IP \(address)",
+      "its own keepalived conflicts with the virtual IP \(address)",
       why: hasAddress
         ? "/etc/keepalived has that address"
         : "/etc/keepalived has the virtual_router_id \(id), which is derived from that address",

@@ -22,7 +22,7 @@ struct RebootChoice {
     return observedState.cluster.hosts.filter { names.isEmpty || names.contains($0.name) }
   }
 
-  /// The hosts to reboot; with an update, the need for a reboot is known only afterwards.
+  /// The hosts to reboot; with a package update, only the update shows whether a reboot is needed.
   var hosts: [String] {
     let takesAll = record != nil || !request.isIfNeeded || request.updates
     return asked.filter { blocker(of: $0) == nil }.map(\.name)
@@ -53,7 +53,7 @@ struct RebootChoice {
       && observedState.cluster.hosts.count > 1
   }
 
-  /// Returns why a host that answers is not rebooted.
+  /// Returns why a reachable host cannot be rebooted.
   private func blocker(of host: HostSpec) -> (why: String, remedy: String)? {
     guard let facts = observedState.facts[host.name] else { return nil }
     if facts.manifestCluster != observedState.cluster.name
@@ -71,7 +71,7 @@ struct RebootChoice {
     if host.losesDisk(by: facts) {
       return (
         "it is a switch, which would stop forwarding and lose its unsaved configuration",
-        "drain it with kubectl, and reload it in its own command line"
+        "drain it with kubectl, and reload it from the switch's CLI"
       )
     }
     guard host.ssh == nil, request.hosts.isEmpty else { return nil }
@@ -118,7 +118,7 @@ struct RebootChoice {
         .preflight,
         host: name,
         "would get no updates",
-        why: "Amazon Linux takes packages only from the release that is installed",
+        why: "Amazon Linux gets packages only from the installed release",
         remedy: "run `echo latest | sudo tee /etc/dnf/vars/releasever` there, or write a release "
           + "that `dnf check-release-update` lists into that file"
       )
@@ -195,7 +195,7 @@ struct RebootChoice {
     )
     lines += warning(
       locked,
-      "updates come from one release of Amazon Linux; later fixes need a later one, or `latest`, "
+      "updates come from one Amazon Linux release; later fixes need a later release, or `latest`, "
         + "in /etc/dnf/vars/releasever"
     )
     return lines

@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// The order of `kubewright reboot`.
+/// Orders the steps of `kubewright reboot`.
 struct RebootOrder {
   private let choice: RebootChoice
   private let hosts: [String]
@@ -57,7 +57,7 @@ struct RebootOrder {
     ]
   }
 
-  /// The hosts at which a run has stopped without draining them.
+  /// The hosts where a run stopped, and that are neither drained nor told to reboot yet.
   private var regressed: [String] { hosts.filter { observedState.isHeld($0) && !hasBegun($0) } }
 
   /// A recorded regression may be outdated, so the reboot counts as a repair only if the user names

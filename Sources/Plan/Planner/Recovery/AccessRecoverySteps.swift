@@ -5,7 +5,7 @@ import Resources
 import Spec
 import Values
 
-/// The steps after which etcd and the API accept the certificates of new CAs.
+/// The steps that make etcd and the API accept certificates signed by new CAs.
 ///
 /// The steps change no setting, because the spec could not yet be compared with the cluster.
 package struct AccessRecoverySteps {
@@ -14,12 +14,12 @@ package struct AccessRecoverySteps {
   private let stages: [PlannedStage]
 
   /// `observedState` has the resources of the scope `servers`.
-  /// - Throws: `Failure` (`preflight`) if a member that works would not learn the new CA.
+  /// - Throws: `Failure` (`preflight`) if a working member would not receive the new CA.
   package init(_ observedState: ObservedState, _ etcd: EtcdObservation) throws {
     self.observedState = observedState
     self.etcd = etcd
     let hosts: [HostState] = observedState.hosts.map { host in
-      // The spec may have a role that the host has yet to get.
+      // The spec may assign a role that is not installed on the host yet.
       let missing: [Stage] = host.desired.filter {
         $0.resource.id.kind == Unit.kind && host.observed[$0.resource.id]?.exists != true
       }.map(\.stage)

@@ -12,7 +12,7 @@ package enum RecoveryPhase: String, Sendable, Codable {
   case lockedOut
   /// Hosts and pods start trusting the new CAs. All other commands work from here on.
   case trusting
-  /// Hosts get certificates of the new CAs.
+  /// Hosts get certificates signed by the new CAs.
   case signing
   /// Hosts stop trusting the lost CAs.
   case distrusting
@@ -52,8 +52,8 @@ enum Recovery {
         ] : [])
   }
 
-  /// Returns an error if the endpoint's name is missing from an API server certificate of a lost
-  /// CA.
+  /// Returns an error if the endpoint's name is missing from an API server certificate that a lost
+  /// CA signed.
   ///
   /// Working nodes would reject that certificate. A server that listens but does not list the nodes
   /// may only be busy, so all nodes then count as Ready.

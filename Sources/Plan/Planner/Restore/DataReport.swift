@@ -20,7 +20,8 @@ package struct DataReport: Sendable, Equatable {
   private(set) var names: Set<String> = []
   /// The newest heartbeat of a node or of the control plane.
   private(set) var written: Timestamp?
-  /// The newest revision of the objects that validation reads; heartbeats raise it within seconds.
+  /// The newest revision among the objects that validation reads; heartbeats increase it every few
+  /// seconds.
   ///
   /// It needs no clock, and each validation of the same data finds the same value, unlike etcd's
   /// own revision.
@@ -32,7 +33,7 @@ package struct DataReport: Sendable, Equatable {
   /// The digests of the CAs that its API servers have trusted.
   private(set) var authorities: Set<Digest> = []
 
-  /// Reads the output of `restore_prove`; nil if that is not a whole report.
+  /// Parses the output of `restore_prove`; returns nil if the report is incomplete.
   package init?(_ output: String) {
     var count: Int?
     for line in output.utf8.split(separator: 10) {
@@ -54,7 +55,7 @@ package struct DataReport: Sendable, Equatable {
     objects = count
   }
 
-  /// The numbers of the fields are those in generated.proto of core/v1 and coordination/v1.
+  /// The field numbers are from generated.proto in core/v1 and coordination/v1.
   private mutating func add(_ pair: JSONValue) {
     func bytes(_ field: String) -> [UInt8] {
       Array(Data(base64Encoded: pair[field]?.string ?? "") ?? Data())

@@ -58,7 +58,7 @@ extension Planner {
 }
 
 extension ObservedState {
-  /// Whether a host has or gets a member of etcd or an API server.
+  /// Whether a host runs, or will run, an etcd member or an API server.
   package func hasServer(_ host: String) -> Bool {
     if cluster.hosts.contains(where: { $0.name == host && $0.roles != [.worker] }) { return true }
     guard let found = facts[host], found.manifestCluster == cluster.name else { return false }

@@ -1,9 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// An object of Kubernetes as etcd stores it, or a part of one.
+/// A Kubernetes object as etcd stores it, or a nested message of such an object.
 ///
-/// It reads single fields of the protobuf encoding by number. What is not valid reads as missing.
-/// Source: protobuf.dev, "Encoding"; runtime.Unknown of Kubernetes' apimachinery.
+/// It decodes individual protobuf fields by number, and treats invalid fields as missing. Source:
+/// protobuf.dev, "Encoding"; runtime.Unknown of Kubernetes' apimachinery.
 struct ProtobufMessage {
   private let bytes: ArraySlice<UInt8>
 

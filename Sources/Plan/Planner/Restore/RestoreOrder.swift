@@ -5,7 +5,7 @@ import Resources
 import Spec
 import Values
 
-/// The steps of a restore up to a serving API, and the steps that undo them.
+/// The steps of a restore until the API is serving, and the steps that undo them.
 ///
 /// One member and one API server start with the new data. Plans with the intents `startRestored`
 /// and `finishRestore` do the rest.
@@ -71,7 +71,7 @@ package struct RestoreOrder {
     return units
   }
 
-  /// Everything that needs a download or a package, while the cluster runs.
+  /// The steps that download files or install packages; they run before the cluster stops.
   @StepList package var preparation: [Step] {
     let late: Set<ResourceID> = lateUnits
     let early: [HostPlan] = plans(.prepare, on: hosts) { changes in

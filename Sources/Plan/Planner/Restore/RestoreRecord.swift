@@ -13,7 +13,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     case stopped
     /// The data is back, and other services may still be stopped.
     case serving
-    /// The hosts run their services; objects, removals and checks may be left.
+    /// The hosts run their services; objects, removals and checks may still be pending.
     case started
     /// `restore` or `up` has done the rest. The stored name is part of the record's format.
     case ended = "endedByUp"

@@ -5,7 +5,7 @@ package import Values
 
 /// Where the data of a restore comes from.
 package enum RestoreSource: Sendable, Equatable, Codable {
-  /// `data` is the digest of its snapshot, so that the file may get another name.
+  /// `data` is the digest of the backup's snapshot, so that the file can be renamed.
   case backup(file: String, data: Digest)
   case snapshot(host: String, path: String)
   case member(host: String)

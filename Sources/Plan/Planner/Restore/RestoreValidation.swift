@@ -15,8 +15,8 @@ package struct RestoreValidation: Sendable {
   private let installed: KubernetesVersion?
   private let present: Set<String>?
 
-  /// `recorded` is the release that used the data, if recorded, and `installed` that of the hosts'
-  /// API servers.
+  /// `recorded` is the release that used the data, if recorded; `installed` is the release of the
+  /// hosts' API servers.
   ///
   /// `present` has the namespaces and volumes of the running cluster; nil if it does not answer.
   package init(
@@ -57,10 +57,10 @@ package struct RestoreValidation: Sendable {
     else { return nil }
     return Failure(
       .preflight,
-      "\(source.title) is from another cluster than \(cluster.name)",
+      "\(source.title) is from another cluster, not \(cluster.name)",
       why: isEmpty
         ? "it has no Kubernetes objects"
-        : "it names no CA that this state directory has ever had",
+        : "none of its CAs has ever been in this state directory",
       remedy:
         "name a snapshot of this cluster, or use that cluster's state directory or .state file"
     )
@@ -116,7 +116,7 @@ package struct RestoreValidation: Sendable {
   func warnings(for cluster: ClusterSpec) -> [String] {
     var warnings: [String] = data.alarms.sorted().map {
       "the data had the alarm \($0), which the restore disarms"
-        + ($0 == "CORRUPT" ? "; do not take it from the member that was marked" : "")
+        + ($0 == "CORRUPT" ? "; do not restore from the member that the alarm names" : "")
     }
     warnings += data.keys.intersection(keys.retired).sorted().map {
       "API servers get the retired key \($0) again, until you run `kubewright secrets rotate-key`"

@@ -4,12 +4,12 @@ import Values
 
 /// The effects that the user has confirmed.
 ///
-/// Every plan of a run is checked against it. An effect that a plan no longer has is done, for
-/// example by an interrupted run.
+/// Every plan of a run is checked against these effects. An approved effect that is missing from a
+/// plan has already been applied, for example by an interrupted run.
 package struct ApprovedChanges: Sendable, Equatable {
   /// The confirmed effects, by name.
   private(set) var items: [String: Effect.Item] = [:]
-  /// The kinds of effect that the user has agreed to without a list.
+  /// The kinds of effect that the user has approved wholesale, without seeing a list.
   private(set) var blanket: Set<Effect.Kind> = []
 
   /// The hosts that the plan of an interrupted run has left out; nil if no such run is being
@@ -18,7 +18,7 @@ package struct ApprovedChanges: Sendable, Equatable {
 
   package static let nothing = Self()
 
-  /// The agreement to a rotation or a restore, whose plans can be made only as it proceeds.
+  /// The approval for a rotation or a restore, whose plans can be made only as it proceeds.
   package static let procedure = Self(blanket: [.upkeep, .cleanup, .workload])
 
   package mutating func add(_ plan: ClusterPlan) {
@@ -32,7 +32,7 @@ package struct ApprovedChanges: Sendable, Equatable {
 
   /// Returns a line for each effect of `plan` that needs the user's consent.
   ///
-  /// The run has applied the plans `earlier`.
+  /// `earlier` lists the plans that the run has already applied.
   package func news(in plan: ClusterPlan, after earlier: [ClusterPlan] = []) -> [String] {
     let all: [String: Effect] = Dictionary(plan.effects.map { ($0.name, $0) }) { $1 }
     // If an approved host removal is already done, the interrupted run had reached its follow-up
@@ -81,7 +81,7 @@ extension ClusterPlan {
 }
 
 extension ClusterPlan.Next {
-  /// The kinds of effect that are the purpose of the next plan, and that no earlier one can list.
+  /// The kinds of effect that are the purpose of the next plan, and that no earlier plan can list.
   fileprivate var announced: Set<Effect.Kind> {
     switch self {
     case .done, .afterRepair, .charts: []

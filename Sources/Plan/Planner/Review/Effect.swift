@@ -7,7 +7,7 @@ package import Values
 /// One effect of a plan that matters for the user's confirmation.
 package struct Effect: Sendable, Equatable {
   package enum Kind: Sendable {
-    /// Writes or restarts something of Kubewright's own, on a host or in the API.
+    /// Writes or restarts one of Kubewright's own resources, on a host or in the API.
     case upkeep
     /// Removes a file, a unit or a setting from a host.
     case cleanup
@@ -87,7 +87,7 @@ private struct ReleaseEffects {
   func of(_ plan: HostPlan) -> [Effect] {
     plan.changes.map { change in
       let name = "\(release) \(plan.host) \(change.id)"
-      // Whether a service starts or restarts, and why, depends on how far a run has come.
+      // Whether a service starts or restarts, and why, depends on the run's progress.
       if [.start, .restart, .reload].contains(change.action) {
         return Effect(.upkeep, "start", name, on: plan.host)
       }

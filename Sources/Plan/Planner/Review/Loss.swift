@@ -9,11 +9,11 @@ import Values
 package struct Loss: Sendable, Hashable, Encodable {
   package enum Kind: String, Sendable, CaseIterable, Encodable {
     case wipedHost
-    /// A `ProtectedData` of a host that stays in the cluster.
+    /// `ProtectedData` is deleted from a host that stays in the cluster.
     case deletedData
     /// etcd keeps fewer copies of its data.
     case fewerMembers
-    /// The data stays on a disk that no node of the cluster has.
+    /// The data remains on a disk that no longer belongs to any node.
     case strandedVolume
     case deletedVolume
     case deletedSecret

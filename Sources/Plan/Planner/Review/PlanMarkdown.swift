@@ -2,10 +2,11 @@
 
 /// Renders a plan as a comment on a pull request.
 package enum PlanMarkdown {
-  /// GitHub takes comments of up to 65,536 characters.
+  /// GitHub limits comments to 65,536 characters.
   private static let longest = 60_000
 
-  /// Returns the summary, meaning and warnings, the folded plan, and the losses.
+  /// Returns the plan's summary, `meaning` lines and warnings, the collapsed details, and the
+  /// losses.
   package static func render(_ plan: ClusterPlan, _ detail: PlanDetail, reasons: Bool) -> String {
     let previous = plan.former.map { "\($0) → " } ?? ""
     var parts = ["### Plan for \(plan.cluster) (\(previous)\(plan.version))"]
@@ -61,7 +62,7 @@ package enum PlanMarkdown {
     return lines.indices.filter { !isHeader($0) && !isHeader($0 - 1) }.map { lines[$0] }
   }
 
-  /// Moves a leading sign to the first column, where it colors the line.
+  /// Moves a leading diff sign to the first column, where it triggers syntax highlighting.
   private static func marked(_ line: Substring) -> String {
     let indent = line.prefix { $0 == " " }
     let rest = line.dropFirst(indent.count)

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// A plan as people have reviewed it, bound to the spec and to the files that the spec names.
+/// A reviewed plan, bound to the spec and to the files that the spec references.
 ///
 /// It has no secrets.
 package struct SavedPlan: Sendable, Equatable, Codable {
@@ -38,7 +38,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   package var formerFiles: KeyedDigest?
   /// The hosts that `--rebuild` has named; nil if there are none.
   package let rebuiltHosts: [String]?
-  /// The hosts whose changes it does not show; nil if there are none.
+  /// The hosts whose changes the plan does not show; nil if there are none.
   private let unseenHosts: [String]?
   /// The planned effects, by name.
   private var items: [String: Effect.Item]
@@ -70,7 +70,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
     return ApprovedChanges(items: items.mapValues(Self.converted), blanket: [.consequence])
   }
 
-  /// The agreement if a run of this spec was interrupted.
+  /// The approved changes when an interrupted run of this spec is resumed.
   package var continuedAgreement: ApprovedChanges {
     var continued: ApprovedChanges = agreement
     continued.interruptedWithout = Set(unseenHosts ?? [])

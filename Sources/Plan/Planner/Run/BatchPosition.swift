@@ -2,7 +2,7 @@
 
 import Components
 
-/// The place of a batch among the hosts that a stage changes one after the other.
+/// The position of a batch in a stage's rollout.
 package struct BatchPosition: Sendable, CustomStringConvertible {
   private let hosts: [String]
   private let done: Int

@@ -4,7 +4,7 @@ import Components
 import Spec
 
 extension RolloutChecksSpec {
-  /// Returns the waits before `hosts` are disrupted.
+  /// Returns the wait steps that run before `hosts` are disrupted.
   ///
   /// They come before a batch and not after it, so that no interruption skips them.
   @StepList func steps(before hosts: [String]) -> [Step] {
@@ -22,7 +22,7 @@ extension ObservedState {
 
   /// Returns the steps of `upgrade.between` before a batch of `up`.
   ///
-  /// They must not hold up a repair: of the API, of a node, or of what an unfinished run has begun.
+  /// They must not delay the repair of the API or a node, or work that an unfinished run has begun.
   func between(before batch: [HostPlan], in stage: Stage) -> [Step] {
     guard cluster.upgrade.between != RolloutChecksSpec(),
       [.etcd, .controlPlane, .workers].contains(stage),
@@ -38,7 +38,8 @@ extension ObservedState {
     return isRepair ? [] : cluster.upgrade.between.steps(before: hosts)
   }
 
-  /// Returns the waits before leaving nodes lose their pods, and again before they stop.
+  /// Returns the wait steps that run before removed nodes are drained, and again before they are
+  /// stopped.
   ///
   /// After a drain, storage may still rebuild its replicas from these nodes.
   func between(beforeRemovalOf hosts: [String]) -> [Step] {

@@ -14,12 +14,12 @@ extension ClusterPlan {
   var postponed: [ObjectChange] { addons.filter { $0.turn == .nextPlan } }
   private var releases: [ObjectChange] { addons.filter { $0.turn == .release } }
 
-  /// The steps, and the drains of the hosts that leave only after the postponed charts work.
+  /// The steps, plus the drains of hosts that are removed only after the postponed charts work.
   package var announcedSteps: [Step] {
     steps.flatMap { if case .postpone(_, let drains) = $0.action { drains } else { [$0] } }
   }
 
-  /// Returns what follows this plan, if nothing but charts and Jobs needs another one.
+  /// Returns the kind of follow-up plan, if only charts and Jobs need another plan.
   func nextForCharts(of observedState: ObservedState, after earlier: [ClusterPlan]) -> Next {
     guard !observedState.cluster.allCharts.isEmpty,
       observedState.comparison?.scope != .infrastructure

@@ -7,9 +7,9 @@ package struct Drain: Sendable, Equatable {
   package enum Reason: Sendable, Equatable {
     /// The kubelet gets this minor.
     case upgrade(Minor)
-    /// The kubelet or the runtime may end pods when it restarts.
+    /// The kubelet or the runtime may kill pods when it restarts.
     case restart
-    /// The kubelet may be unable to end its pods.
+    /// The kubelet may be unable to terminate its pods.
     case rebuild
     case reboot
     case lostRole
@@ -36,7 +36,7 @@ package struct Drain: Sendable, Equatable {
   /// The nodes that leave in the same run, and so cannot take pods.
   package var leaving: Set<String>
 
-  /// Whether `node` is one of the nodes, and its kubelet has yet to change.
+  /// Whether `node` is part of this drain, and its kubelet has yet to change.
   package func isDue(_ node: RunningCluster.Node) -> Bool {
     guard case .upgrade(let minor) = nodes[node.name] else { return nodes[node.name] != nil }
     return node.kubelet?.minor != minor

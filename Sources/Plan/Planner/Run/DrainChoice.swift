@@ -68,7 +68,8 @@ struct DrainChoice {
     expectBack(Array(hosts))
   }
 
-  /// Returns a drain or the reason against it, for each node of a batch that needs one.
+  /// Returns a drain step, or the reason for skipping the drain, for each node of a batch that
+  /// needs one.
   func steps(for batch: [Requirement]) -> [Step] {
     let whole = drain(of: batch)
     let verdicts = batch.compactMap { need -> (need: Requirement, blocker: Drain.Blocker?)? in
@@ -106,7 +107,7 @@ struct DrainChoice {
   private func blocker(of node: RunningCluster.Node, in drain: Drain) -> Drain.Blocker? {
     if observedState.cluster.upgrade.pods == .stay { return .unwanted }
     if let blocker = observedState.drainBlocker { return blocker }
-    // A drain that an interrupted run has begun is finished, also after its kubelet has stopped.
+    // Finish a drain that an interrupted run began, even if the node's kubelet has stopped.
     if !node.isReady, !node.isCordonedByRun { return .notReady }
     // An EKS cluster may have nodes that are not in the spec.
     if observedState.nodes == nil, !observedState.cluster.manages(.allNodes) { return nil }

@@ -4,7 +4,7 @@ import Components
 import Spec
 package import Values
 
-/// Finds the changes of `up` that need a drain, and puts the steps around them.
+/// Finds the changes of `up` that need a drain, and adds the steps before and after them.
 package struct Drains {
   private let observedState: ObservedState
   /// The hosts whose nodes leave the cluster in this run.
@@ -47,7 +47,7 @@ package struct Drains {
     need(of: plan, at: observedState.cluster.kubernetes.version)
   }
 
-  /// Returns the choice for `batch`, after the workers that change before it.
+  /// Returns the drain decisions for `batch`, assuming that the workers before it have changed.
   private func choice(for batch: [HostPlan], in stages: [PlannedStage]) -> DrainChoice {
     var choice = choice
     let workers = stages.filter { $0.stage == .workers }.flatMap(\.hosts).map(\.host)
@@ -61,7 +61,8 @@ package struct Drains {
     return choice
   }
 
-  /// Returns the drains if `hosts` change to `release` one after the other, while all workers work.
+  /// Predicts the drains if `hosts` upgrade to `release` one at a time, and all workers are
+  /// healthy.
   package func forecast(_ hosts: [HostPlan], at release: KubernetesVersion) -> [Step] {
     let needs = hosts.compactMap { need(of: $0, at: release) }
     var choice = choice
@@ -144,7 +145,7 @@ package struct Drains {
 }
 
 extension ObservedState {
-  /// Whether pods can work now; after a CA has expired or a restore, later steps repair them.
+  /// Whether pods can work now; after a CA expiry or a restore, they work only after later steps.
   var awaitsWorkloads: Bool { drainBlocker != .restore && !hasExpiredCA }
 
   /// Counts ready pods before `drains`, and waits for the pods moved off the `leaving` hosts.
@@ -158,7 +159,7 @@ extension ObservedState {
     on(hosts.filter(leaving.contains), .wait(.podsMoved))
   }
 
-  /// The changes of this and of later upgrades, for the hosts whose pods they disrupt.
+  /// The changes in this upgrade and later upgrades, for the hosts whose pods they disrupt.
   package var disrupted: [HostPlan] {
     let later = Dictionary(grouping: later.flatMap(\.hosts), by: \.host)
     return hosts.map {

@@ -19,12 +19,12 @@ struct HostHealthChecks {
   private var earlier: [Batch: [Step]] = [:]
   private var notes: [Batch: [Step]] = [:]
   private var waits: [Batch: [Step]] = [:]
-  /// The checks of the hosts that no batch has checked.
+  /// The health checks for the hosts that no batch has checked.
   ///
   /// They run last, because changes to charts and Node objects may repair these hosts.
   private(set) var last: [Step] = []
 
-  /// Creates no health checks: nothing may hold up a restore, a recovery or a renewal.
+  /// Creates no health checks, because nothing may block a restore, a recovery or a renewal.
   init() {}
 
   init(_ observedState: ObservedState, _ stages: [PlannedStage]) {
@@ -144,12 +144,12 @@ extension ObservedState {
     facts[host].map { $0.manifestCluster == nil } == true
   }
 
-  /// Whether an earlier run has stopped at this host, whose further changes may be the repair.
+  /// Whether an earlier run stopped at this host, so that further changes to it may be the repair.
   func isHeld(_ host: String) -> Bool {
     baselines[host].map { $0.harms != nil || leftDrained.contains(host) } == true
   }
 
-  /// Whether a change of these hosts may be what brings a service or the API back.
+  /// Whether changing these hosts may repair a service or the API.
   func repairs(_ hosts: [String]) -> Bool {
     if rebuiltHosts.contains(where: hosts.contains) { return true }
     guard let nodes = running?.nodes ?? nodes else { return eks == nil }

@@ -49,8 +49,8 @@ extension Step.Action {
 }
 
 extension Step {
-  /// Whether the step applies or awaits add-ons, manifests or charts, without which the rest can
-  /// continue.
+  /// Whether the step applies or awaits add-ons, manifests or charts, which the other steps do not
+  /// depend on.
   package var isForApplications: Bool {
     if case .objects = action { stage == .addons } else { action == .wait(.rolledOut) }
   }

@@ -3,7 +3,7 @@
 package import Spec
 package import Values
 
-/// The control planes and members of etcd whose hosts do not answer.
+/// The control planes and etcd members whose hosts are unreachable.
 ///
 /// Their services count as stopped, although only SSH may be broken.
 package struct Outage: Sendable {
@@ -30,7 +30,7 @@ package struct Outage: Sendable {
   private static let replacement: Remedy =
     "remove or replace its entry in the spec, and run `kubewright up`"
 
-  /// Returns the reason for leaving a server out, with the way to replace it.
+  /// Returns the reason for skipping a server, with instructions for replacing it.
   package static func leavingOut(_ failure: Failure) -> Failure {
     var failure = failure
     failure.remedy =

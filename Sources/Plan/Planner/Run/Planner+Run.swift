@@ -6,7 +6,8 @@ import Spec
 import Values
 
 extension Planner {
-  /// Returns the plan for an observed state, after the run has applied the plans `earlier`.
+  /// Returns the plan for an observed state; `earlier` lists the plans that the run has already
+  /// applied.
   /// - Throws: `Failure` or `Failures` if a `PreflightCheck` applies, or if an upgrade makes no
   ///   progress.
   package static func plan(

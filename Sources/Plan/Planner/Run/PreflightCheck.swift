@@ -15,7 +15,7 @@ package struct PreflightCheck: Sendable {
   ///
   /// Reading stops after the first phase with a failed check.
   package enum Phase: Sendable {
-    /// The facts of all hosts that answer, also of those that are left out.
+    /// The facts of all reachable hosts, including skipped hosts.
     case answers
     case hosts, keys, eks, runningCluster, route, resources, laterUpgrade, plan
   }
@@ -24,7 +24,7 @@ package struct PreflightCheck: Sendable {
   /// The intents that require the state directory to match the running cluster.
   ///
   /// A restore is exempt: it installs the credentials that belong to its data, and its plan lists
-  /// those that the hosts lose.
+  /// the credentials that the hosts lose.
   private static let unrestored = changing.subtracting([.restore, .startRestored])
 
   static let all: [Self] = [

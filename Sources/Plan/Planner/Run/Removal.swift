@@ -18,12 +18,12 @@ package struct HostRemoval: Sendable {
 
   package let host: HostSpec
   let facts: HostFacts
-  /// The facts of an earlier run, which have the instance's name from EC2.
+  /// The facts from an earlier run, which include the instance's EC2 name.
   let recorded: HostFacts?
   /// Everything that the cluster put on the host.
   package let manifest: [ManifestEntry]
   package var holder: Holder = .unknown
-  /// The addresses that the state directory has for other machines with other names.
+  /// The addresses that the state directory records for other machines under other names.
   package var addressesOfOthers: Set<IPAddress> = []
 
   package init(_ host: HostSpec, facts: HostFacts, recorded: HostFacts?, manifest: [ManifestEntry])
@@ -34,7 +34,7 @@ package struct HostRemoval: Sendable {
     self.manifest = manifest
   }
 
-  /// Whether the node and the records with the host's name are those of another machine.
+  /// Whether the node and the records under the host's name belong to another machine.
   package var isReplaced: Bool { if case .successor = holder { true } else { false } }
 
   /// The peer URLs that the host's etcd member may have.
@@ -92,7 +92,7 @@ package struct Removal {
   /// The nodes of the hosts, if the cluster continues without them.
   package var nodes: [String] { observedState.departures.compactMap { node(of: $0)?.name } }
 
-  /// For each node, its drain or the reason against it.
+  /// A drain step for each node, or the reason for skipping the drain.
   package var drains: [Step] {
     guard !nodes.isEmpty else { return [] }
     var choice = DrainChoice(observedState, leaving: Set(nodes + Drains(observedState).leaving))
@@ -107,7 +107,7 @@ package struct Removal {
     }
   }
 
-  /// The steps of `reset`, which may be a repair, and so waits for no workload.
+  /// The steps of `reset`, which does not wait for workloads because it may be a repair.
   var steps: [Step] { deleteLostNodes + steps(waits: false) }
 
   /// The steps that delete the Nodes of lost machines.
@@ -253,7 +253,7 @@ package struct Removal {
     let endpoint: String? = observedState.cluster.controlPlane.endpoint?.host
     return hosts.filter { $0.host.nodeIP.description == endpoint }.map {
       "controlPlane.endpoint leads only to \($0.host.name), so workers lose API access, and "
-        + "services lose their pods: first change the endpoint, and run `kubewright up`"
+        + "services lose their endpoints: first change the endpoint, and run `kubewright up`"
     }
   }
 
@@ -304,7 +304,7 @@ package struct Removal {
       && departure.holder != .successor(departure.host.nodeIP) && !departure.peerURLs.isEmpty
   }
 
-  /// Returns the node to delete, and in EKS the last part of its provider ID.
+  /// Returns the node to delete and, on EKS, the last part of its provider ID.
   private func node(of departure: HostRemoval) -> (name: String, machine: String?)? {
     let name = departure.host.name
     let now = departure.facts

@@ -26,7 +26,8 @@ package enum Renewal {
     return observedState.with(cluster).with(hosts: hosts)
   }
 
-  /// Returns the host with changes of its credentials, and of the services that must read them.
+  /// Returns the host with only its credential changes, and the changes of services that must
+  /// reload them.
   static func renewing(_ host: HostState) -> HostState {
     let credentials = credentials(of: host)
     var renewed = host
@@ -74,7 +75,7 @@ package enum Renewal {
     )
   }
 
-  /// The units that use certificates, and the load balancer that kubeconfigs may name.
+  /// The units that use certificates, and the load balancer that kubeconfigs may point to.
   private static func services(of host: HostState) -> [ResourceID] {
     let credentials = credentials(of: host)
     return host.desired.compactMap { item in
@@ -84,10 +85,10 @@ package enum Renewal {
     }
   }
 
-  /// New certificates are valid from this many seconds ago.
+  /// How many seconds new certificates are backdated.
   private static let backdating = 300
 
-  /// Refuses to make certificates if this machine's clock differs from the servers' clocks.
+  /// Refuses to issue certificates if this machine's clock differs from the servers' clocks.
   static func clockFaults(_ observedState: ObservedState) -> [Failure] {
     observedState.cluster.hosts.filter { $0.roles != [.worker] }.compactMap { host in
       guard let skew = observedState.facts[host.name]?.clockSkewSeconds, abs(skew) > backdating

@@ -4,7 +4,7 @@ import Components
 import Resources
 import Spec
 
-/// The order of a run.
+/// Orders the steps of a run.
 ///
 /// `RunTargets`, `Transfers`, `EtcdPlan`, `Drains`, `HostHealthChecks` and `Removal` say which
 /// hosts each step is for.
@@ -16,7 +16,7 @@ struct RunOrder {
   private let drains: Drains
   /// Whether the plan follows a restore.
   private let isRestored: Bool
-  /// The waits that the previous plan has left to this one.
+  /// The wait steps that the previous plan deferred to this plan.
   private var inherited: [Step] = []
   var healthChecks: HostHealthChecks = HostHealthChecks()
 
@@ -111,7 +111,8 @@ struct RunOrder {
     if observedState.cluster.addons.metrics != .none { Step.Action.renewSecrets }
   }
 
-  /// Starts what a restore has stopped; nodes may need the next plan's charts to become Ready.
+  /// Starts the services that a restore stopped; nodes may need the next plan's charts to become
+  /// Ready.
   @StepList var start: [Step] {
     Step.Action.record(.agreed)
     observedState.identification

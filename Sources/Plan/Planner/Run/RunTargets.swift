@@ -13,7 +13,8 @@ struct RunTargets {
 
   func hosts(in stage: Stage) -> [HostPlan] { stages.first { $0.stage == stage }?.hosts ?? [] }
 
-  /// Returns the hosts that a stage's health check is for: not those that lose its role.
+  /// Returns the hosts that a stage's health check covers, excluding hosts that lose the stage's
+  /// role.
   func hosts(_ plans: [HostPlan], of stage: Stage) -> [String] {
     let hosts = plans.map(\.host)
     return stage.role.map { observedState.names(with: $0).filter(Set(hosts).contains) } ?? hosts
@@ -115,7 +116,7 @@ struct RunTargets {
     let changed = stages.filter { $0.stage >= .controlPlane }.flatMap(\.hosts)
     let touched = Set(changed.map(\.host))
     let isPatched = stages.contains { $0.stage == .nodes }
-    // A new kube-proxy holds up no other host, so it may start while the run continues.
+    // A new kube-proxy blocks no other host, so it may start while the run continues.
     return on(observedState.workers.filter { isPatched || touched.contains($0) }, .wait(.ready))
       + on(changed.hosts { [.create, .start].contains($0.proxyAction) }, .wait(.proxySynced))
   }

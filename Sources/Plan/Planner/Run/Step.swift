@@ -19,19 +19,20 @@ package struct Step: Sendable, Equatable {
     /// Fills the hosts' caches. A host installs a binary only together with the unit that starts
     /// it.
     case sendBinaries([String: [ResourceID]])
-    /// Lets hosts download while the run continues. The next `sendBinaries` waits for that.
+    /// Starts background downloads on the hosts. The next `sendBinaries` waits for them.
     case download([String: [ResourceID]])
-    /// Lets hosts download for the next upgrade. The plan ends when they have finished or failed.
+    /// Prefetches the next upgrade's binaries. The plan ends when the downloads have finished or
+    /// failed.
     case downloadAhead([String: [Binary]])
     /// Saves an etcd snapshot; without a release, it precedes the takeover of an adopted cluster.
     case saveEtcd(before: KubernetesVersion?)
     case etcd(EtcdStep)
     case cordon
-    /// Fails unless the pods have left.
+    /// Fails unless the pods are evicted.
     case drain(Drain)
     /// A no-op in place of a drain.
     case podsStay(Drain.Blocker)
-    /// Notes which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
+    /// Records which nodes and pods are ready, for the conditions `readyAgain` and `podsReady`.
     case noteHealth
     /// Counts the ready pods of the workloads on these nodes, for `podsReady` or `podsMoved`.
     ///
@@ -53,27 +54,27 @@ package struct Step: Sendable, Equatable {
     case postpone(waits: [Step], drains: [Step])
     /// Gives add-ons their current certificates, and changes no other object.
     case renewSecrets
-    /// Deletes the nodes that a restore has brought back, and that no kubelet serves.
+    /// Deletes the Nodes that a restore has brought back, and that have no kubelet.
     case deleteLostNodes
     case restore(RestoreStep)
     /// Removes the working files of a restore; the previous data stays.
     case endRestore
-    /// Removes the etcd member of a host that is about to be reset, through a member on one of
-    /// `asking`.
+    /// Removes the etcd member of a host that is about to be reset, by calling a member on one of
+    /// the `asking` hosts.
     case leaveEtcd(peerURL: String, asking: [String])
     /// Gives leaving hosts the addresses and routes of all nodes.
     case shareNodes
     case reset
-    /// With `machine`, the node stays if its provider ID names another machine.
+    /// With `machine`, the node is kept if its provider ID belongs to another machine.
     case deleteNode(String, machine: String?)
     /// Waits for the workloads of `upgrade.between`.
     case awaitWorkloads([WorkloadName])
     /// Repeats the command of `upgrade.between` until it succeeds.
     case awaitCommand(String)
     case updatePackages
-    /// Ends when the hosts answer with another boot ID.
+    /// Completes when the hosts report a new boot ID.
     case reboot(isIfNeeded: Bool)
-    /// Writes to the state directory which hosts are not finished.
+    /// Records the hosts that are still pending in the state directory.
     case recordReboots(RebootRequest, pending: [String])
   }
 
@@ -119,14 +120,15 @@ package struct Step: Sendable, Equatable {
     case restored
     /// A renewal has ended; the records of an interrupted `up` are kept.
     case renewed
-    /// The machines that join open groups are nodes, and the other hosts know them.
+    /// The machines that join open groups are now nodes, and the other hosts have the new node
+    /// list.
     case admitted
     case leaving
     case left
   }
 
   package var action: Action
-  /// Empty for a step in the whole cluster.
+  /// Empty for a cluster-wide step.
   package var hosts: [String] = []
   /// nil before and after the stages.
   package var stage: Stage?

@@ -54,8 +54,8 @@ struct Transfers {
         CacheTransfer.canDownload($0) && digests.insert($0.digest).inserted
       }
       let bytes: Int = (current[host.name, default: []] + next).reduce(0) { $0 + $1.size }
-      // A binary may take space three times: as an archive, cached and installed. The next plan
-      // checks the space again.
+      // A binary may take up space three times: as an archive, in the cache, and installed. The
+      // next plan checks the space again.
       let needed: Int = MachineChecks.minimumFreeMiB + 3 * (bytes >> 20)
       if !next.isEmpty, facts.freeMiB >= needed { wanted[host.name] = next }
     }

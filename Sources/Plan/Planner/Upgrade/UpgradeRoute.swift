@@ -11,7 +11,7 @@ package import Values
 /// Kubernetes is upgraded one minor at a time, and so is etcd. Source: kubernetes.io, version skew
 /// policy.
 extension RunningCluster {
-  /// Returns the minors that the cluster passes, of which the last is that of the spec.
+  /// Returns the minors on the upgrade path; the last is the spec's minor.
   ///
   /// An upgrade that was interrupted finishes first, and so does a move of the control plane.
   /// `workers` are the nodes that `up` upgrades.
@@ -42,7 +42,7 @@ extension RunningCluster {
 
   /// Returns the spec of each upgrade step in order; the last is `wanted`.
   ///
-  /// `releases` are those of the minors before the last.
+  /// `releases` has the release of each intermediate minor.
   package func steps(to wanted: ClusterSpec, through releases: [KubernetesVersion]) -> [ClusterSpec]
   {
     let newest = etcd.values.max() ?? .unspecified

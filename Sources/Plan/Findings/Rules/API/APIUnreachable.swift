@@ -2,7 +2,7 @@
 
 import Values
 
-/// This machine gets no answer from the API, and no host shows why.
+/// This machine cannot reach the API, and no finding on a host explains why.
 enum APIUnreachable: Rule {
   static let name = "api-unreachable"
 

@@ -2,7 +2,7 @@
 
 import Values
 
-/// An extension of the API does not answer, which stops garbage collection.
+/// An aggregated API is unavailable, which stops garbage collection.
 enum ExtensionDown: Rule {
   static let name = "api-service-down"
 

@@ -2,7 +2,7 @@
 
 import Spec
 
-/// Schedulers or controller managers run, but none of them works.
+/// Schedulers or controller managers run, but none of them is the leader.
 enum LeaderMissing: Rule {
   static let name = "leader-missing"
   static let binaries = ["kube-controller-manager", "kube-scheduler"]

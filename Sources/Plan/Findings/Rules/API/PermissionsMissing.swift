@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// A component runs and may hold its lease, but the API forbids its work.
+/// A component runs and may hold its lease, but the API denies its requests.
 enum PermissionsMissing: Rule {
   static let name: String = "permissions-missing"
 

@@ -2,7 +2,7 @@
 
 import Values
 
-/// A deleted ServiceCIDR stays as long as Services use it, but gives no address to a new Service.
+/// A deleted ServiceCIDR remains while Services use it, but allocates no addresses to new Services.
 enum ServiceNetworkDeleted: Rule {
   static let name: String = "service-network-deleted"
 

@@ -2,7 +2,7 @@
 
 import Values
 
-/// An API server with another key rejects the tokens that pods have.
+/// An API server has a different signing key, so it rejects the pods' service account tokens.
 enum TokenKeyChanged: HostRule {
   static let name = "token-key-changed"
 

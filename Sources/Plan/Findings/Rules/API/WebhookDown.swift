@@ -2,7 +2,7 @@
 
 import Values
 
-/// The API rejects every write that must pass a webhook without pods.
+/// A webhook has no pods, so the API rejects every write that the webhook must admit.
 enum WebhookDown: Rule {
   static let name = "webhook-down"
 

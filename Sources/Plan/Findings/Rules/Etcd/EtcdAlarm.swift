@@ -2,7 +2,7 @@
 
 import Values
 
-/// etcd has the alarm CORRUPT, and no member that answers differs from a majority.
+/// etcd has raised the CORRUPT alarm, but no reachable member differs from a majority.
 enum EtcdAlarm: Rule {
   static let name: String = "etcd-alarm"
 
@@ -28,7 +28,7 @@ enum EtcdAlarm: Rule {
         .etcd,
         "etcd has the alarm CORRUPT, so nothing can change",
         evidence: alarmed.map {
-          "the hash of \($0.name) is \($0.member.value?.hash?.short ?? "unknown")"
+          "the data hash of \($0.name) is \($0.member.value?.hash?.short ?? "unknown")"
         },
         explains: evidence.hosts.map { .node($0.name) },
         remedies: Set(hashes).count > 1 ? choose : [disarm]

@@ -6,7 +6,7 @@ import Values
 enum EtcdDamaged: HostRule {
   static let name = "etcd-damaged"
 
-  /// etcd has no exit code for damage, so these errors of bbolt and of its log identify it.
+  /// etcd has no exit code for corruption, so these errors from bbolt and etcd's log identify it.
   private static let errors =
     KnownError.ofDatabase + [
       "crc mismatch", "snapshot file doesn't exist",
@@ -37,7 +37,7 @@ enum EtcdDamaged: HostRule {
         .broken,
         host.etcd,
         "etcd's database is damaged",
-        evidence: crashes ? [] : ["alarm CORRUPT: its data differs from that of most members"],
+        evidence: crashes ? [] : ["alarm CORRUPT: its data differs from the majority's"],
         log: "etcd.service",
         // The alarm also stops the other members.
         explains: crashes ? [] : [.etcd],

@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// etcd counts a member that the spec does not have, so that it survives fewer failures.
+/// etcd has a member that is not in the spec, so it tolerates fewer failures.
 enum EtcdMembers: Rule {
   static let name = "etcd-members"
 
@@ -14,7 +14,7 @@ enum EtcdMembers: Rule {
       Finding(
         .advice,
         .object(title: $0),
-        "etcd has a member at \($0), which the spec lacks",
+        "etcd has a member at \($0), which is not in the spec",
         remedies: ["add its host to the spec", "run `kubewright up`, which removes the member"]
       )
     }

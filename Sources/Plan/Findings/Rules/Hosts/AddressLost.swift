@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// A host has lost the address that certificates, etcd and routes name.
+/// A host has lost the address that its certificates, etcd and routes refer to.
 enum AddressLost: HostRule {
   static let name = "address-lost"
 

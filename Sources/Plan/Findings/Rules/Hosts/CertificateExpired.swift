@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A host has missed a renewal.
+/// A host has missed a certificate renewal.
 enum CertificateExpired: HostRule {
   static let name = "certificate-expired"
 

@@ -12,7 +12,7 @@ enum ClockSkew: Rule {
     "\(abs(seconds)) s \(seconds > 0 ? "ahead of" : "behind")"
   }
 
-  /// Returns how far all hosts that answer are ahead of this machine, if they agree on that.
+  /// Returns how far the reachable hosts' clocks are ahead of this machine's, if they all agree.
   private static func commonSkew(in evidence: Evidence) -> Int? {
     let skews: [Int] = evidence.hosts.compactMap { $0.sample?.clockSkew }
     guard let first = skews.first,
@@ -61,7 +61,7 @@ enum ClockSkew: Rule {
       errors.isEmpty ? .advice : .broken,
       only.map { .machine($0, what: "clock") } ?? .object(title: "clock"),
       only == nil
-        ? "this machine's clock is \(text(-skew)) those of all hosts"
+        ? "this machine's clock is \(text(-skew)) the clocks of all hosts"
         : "its clock is \(text(skew)) this machine's",
       evidence: errors.prefix(1).map { "so the state of the cluster is unknown: \($0)" },
       remedies: ["find out which clock is wrong, and \(remedy)"]

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The kernel drops new connections when its table of them is full.
+/// The kernel drops new connections when its conntrack table is full.
 enum ConntrackFull: HostRule {
   static let name = "conntrack-full"
 

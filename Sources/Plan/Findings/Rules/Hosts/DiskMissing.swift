@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// A data directory has lost its file system, or got it only after its service had started.
+/// A data directory's file system is not mounted, or was mounted only after its service started.
 ///
 /// The rule uses facts and needs no `HostSample`, because a host without /var/lib has also lost its
 /// identity file.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Linux mounts a file system read-only after errors of its disk.
+/// Linux remounts a file system read-only after disk errors.
 enum DiskReadOnly: HostRule {
   static let name = "disk-read-only"
 
@@ -14,7 +14,7 @@ enum DiskReadOnly: HostRule {
         "\(disk.path) is read-only",
         explains: [.host(host.name)],
         remedies: [
-          "look for errors of the disk with `dmesg`; repair the file system, and mount it for writing"
+          "look for disk errors with `dmesg`; repair the file system, and remount it read-write"
         ]
       )
     }

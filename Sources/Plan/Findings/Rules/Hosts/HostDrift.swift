@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A host works, but lacks something that the last `up` has left there.
+/// A host works, but has drifted from its state after the last `up`.
 enum HostDrift: HostRule {
   static let name: String = "host-drift"
 

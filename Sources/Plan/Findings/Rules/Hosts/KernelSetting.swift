@@ -2,7 +2,7 @@
 
 import Spec
 
-/// Something has turned off a setting that the traffic of pods needs.
+/// Something has turned off a sysctl that pod traffic needs.
 enum KernelSetting: HostRule {
   static let name = "kernel-setting"
 
@@ -21,10 +21,10 @@ enum KernelSetting: HostRule {
       Finding(
         .broken,
         .machine(host.name, what: $0),
-        "\($0) is 0, so pods lose traffic",
+        "\($0) is 0, which breaks pod traffic",
         explains: [.pods(host.name)],
         repair: Remedies.up,
-        remedies: ["if the value comes back, look for it in /etc/sysctl.conf and /etc/sysctl.d"]
+        remedies: ["if the value reverts to 0, look for it in /etc/sysctl.conf and /etc/sysctl.d"]
       )
     }
   }

@@ -43,7 +43,7 @@ extension HostEvidence {
           unit.reply == .waiting ? "\(binary) hangs during startup" : "\(binary) does not start",
           log: service.unit,
           repair: repair,
-          remedies: ["if it rejects a setting of the spec, correct that", logs]
+          remedies: ["if it rejects a setting in the spec, correct the setting", logs]
         )
       case ("active", _): return nil
       default:

@@ -2,7 +2,7 @@
 
 import Spec
 
-/// A host lacks services of its roles: it is new, or a run has stopped early.
+/// A host lacks services that its roles need: the host is new, or a run stopped early.
 enum ServiceMissing: HostRule {
   static let name = "service-missing"
 

@@ -2,7 +2,7 @@
 
 import Spec
 
-/// A service has not failed, and does not work yet.
+/// A service is still starting: it has not failed, but does not work yet.
 enum ServiceStarting: HostRule {
   static let name: String = "service-starting"
 

@@ -2,7 +2,7 @@
 
 import Values
 
-/// This machine has no current state of the cluster, or there is no cluster.
+/// This machine has no up-to-date state directory for the cluster, or there is no cluster.
 enum StateMissing: Rule {
   static let name = "state-missing"
 

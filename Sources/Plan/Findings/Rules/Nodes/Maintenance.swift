@@ -28,7 +28,7 @@ enum MaintenanceStopped: Rule {
       let remedy: String =
         evidence.cluster.maintenance.service == nil
         ? "start it, or set maintenance.service (docs/maintenance.md)"
-        : "run `kubewright state share`; if you have, \(log)"
+        : "run `kubewright state share`; if you already did, \(log)"
       return halts + [finding(.advice, "`kubewright maintain` has never run", nil, remedy)]
     }
     guard seconds <= longestSilence else {

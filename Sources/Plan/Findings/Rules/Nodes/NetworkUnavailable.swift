@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The pod network says that it does not work on a node, which stays Ready.
+/// The pod network reports that it is unavailable on a node that is still Ready.
 enum NetworkUnavailable: HostRule {
   static let name: String = "network-unavailable"
 

@@ -26,7 +26,7 @@ enum NodePressure: HostRule {
         evidence: [message],
         remedies: [
           remedies[condition],
-          "if that is done, wait: the kubelet keeps the condition for five minutes",
+          "if you already did, wait: the kubelet keeps the condition for five minutes",
         ]
       )
     }

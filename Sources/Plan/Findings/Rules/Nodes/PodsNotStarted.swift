@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// A node is Ready, but starts none of the pods that need nothing from outside the node.
+/// A node is Ready, but does not even start pods that have no dependencies outside the node.
 enum PodsNotStarted: HostRule {
   static let name: String = "pods-not-started"
 

@@ -3,7 +3,8 @@
 import Spec
 import Values
 
-/// A kubelet fails at the same step for several workloads, such as at an image or a volume.
+/// A kubelet fails at the same step, such as an image pull or a volume mount, for several
+/// workloads.
 enum PodsStuck: HostRule {
   static let name: String = "pods-stuck"
 

@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// The kernel does not use the route to a node's pods, because a rule or another route wins.
+/// The kernel ignores the route to a node's pods, because a rule or another route takes precedence.
 enum RouteDiverted: HostRule {
   static let name: String = "route-diverted"
 

@@ -22,7 +22,7 @@ enum SandboxFails: HostRule {
       Finding(
         isNode ? .broken : .advice,
         .pods(host.name),
-        isNode ? "cannot start new pods" : "cannot start a pod of the namespace \(namespace)",
+        isNode ? "cannot start new pods" : "cannot start a pod in the namespace \(namespace)",
         evidence: [why],
         repair: isNode ? Remedies.up + ", which restores plugins, images and settings" : nil,
         remedies: [

@@ -25,7 +25,7 @@ enum SystemPodDown: HostRule {
 }
 
 extension HostEvidence {
-  /// Returns nothing about a pod that has had less than two minutes to start, unless it fails.
+  /// Ignores a pod that has had less than two minutes to start, unless the pod is failing.
   fileprivate func podFaults(at now: Int, cause: Subsystem, of chosen: (SystemPod) -> Bool)
     -> [Finding]
   {

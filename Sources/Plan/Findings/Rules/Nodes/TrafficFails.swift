@@ -2,7 +2,7 @@
 
 import Values
 
-/// Workers or their pods do not reach other pods, or the services of DNS and the API.
+/// Workers or their pods cannot reach other pods, or the DNS and API Services.
 enum TrafficFails: Rule {
   static let name: String = "traffic-fails"
 
@@ -28,7 +28,7 @@ enum TrafficFails: Rule {
           repair: host == nil ? Remedies.up + ", which restores services and their rules" : nil,
           remedies: [
             "check the routes, and the firewalls on and between the hosts",
-            "`kubewright verify` tries more connections",
+            "`kubewright verify` tests more connections",
           ]
         )
       }
