@@ -4,7 +4,7 @@
 import CNameService
 #endif
 
-/// How names of hosts and users are found.
+/// Configures host name and user name lookups.
 enum NameService {
   /// Restricts name resolution in a static binary to files and DNS, regardless of the host's
   /// nsswitch.conf.

@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The start of an age file, which has the file's key, encrypted with a passphrase.
+/// The header of an age file, which holds the file key, encrypted with a passphrase.
 ///
 ///     age-encryption.org/v1
 ///     -> scrypt SALT WORK-FACTOR
@@ -20,7 +20,7 @@ struct AgeHeader {
   private static let version = "age-encryption.org/v1"
   /// The maximum header size in bytes.
   static let largest = 1024
-  /// The binary logarithm of scrypt's cost: 128 MiB of memory, and less than a second.
+  /// The base-2 logarithm of scrypt's cost: 128 MiB of memory, and less than a second.
   static let workFactor = 17
   /// The highest accepted work factor, so that a file cannot keep this machine busy for minutes.
   private static let mostWork = 20
@@ -33,7 +33,7 @@ struct AgeHeader {
   private let covered: String
   let text: String
 
-  /// The number of its bytes.
+  /// The header's size in bytes.
   var size: Int { text.utf8.count }
 
   /// Returns nil if `bytes` do not begin with such a header.
@@ -131,7 +131,7 @@ struct AgeHeader {
 }
 
 extension Data {
-  /// Decodes Base64 without `=` at the end; age allows only one spelling of the same bytes.
+  /// Decodes unpadded Base64; age accepts only the canonical encoding.
   fileprivate init?(unpadded text: String) {
     self.init(base64Encoded: text + String(repeating: "=", count: (4 - text.utf8.count % 4) % 4))
     guard unpaddedBase64 == text else { return nil }

@@ -28,13 +28,13 @@ package struct EncryptedFile: Sendable {
   private static let tagSize = 16
   private static let nonceSize = 16
 
-  /// The key of a file, with which later files can be written without the passphrase.
+  /// A file key, which can encrypt further files without the passphrase.
   package struct Key: Sendable, Codable {
-    /// The start of each file, which has the key, encrypted with the passphrase.
+    /// The header of each file, which holds the key, encrypted with the passphrase.
     var header: String
     var bytes: [UInt8]
 
-    /// Creates a key; tests pass a lower `work`, the binary logarithm of scrypt's cost: without
+    /// Creates a key; tests pass a lower `work`, the base-2 logarithm of scrypt's cost: without
     /// optimization, the usual value takes seconds.
     package init(passphrase: Sensitive, work: Int? = nil) throws {
       let key = SymmetricKey(size: .bits128)
@@ -56,7 +56,7 @@ package struct EncryptedFile: Sendable {
     }
   }
 
-  /// Writes the file `source` here, with mode 0600.
+  /// Encrypts the file `source` to this path, with mode 0600.
   /// - Throws: `Failure` (`state`) if a file cannot be read or written.
   package func write(_ source: String, passphrase: Sensitive) throws {
     try write(source, key: Key(passphrase: passphrase))
@@ -90,7 +90,7 @@ package struct EncryptedFile: Sendable {
         throw Failure(
           .invalidInput,
           "\(path) is not a backup",
-          why: "it does not begin like a file that age encrypted with a passphrase"
+          why: "it does not have the header of a passphrase-encrypted age file"
         )
       }
       var forms = Self.forms(of: passphrase)[...]
@@ -155,7 +155,7 @@ package struct EncryptedFile: Sendable {
     var chunk = try input.read(upTo: size)
     while true {
       let next = chunk.count == size ? try input.read(upTo: size) : []
-      // Eleven bytes with the number of the chunk, and one that marks the last.
+      // An 11-byte chunk counter, followed by one byte that marks the last chunk.
       let nonce =
         [0, 0, 0] + (0..<8).reversed().map { UInt8(truncatingIfNeeded: counter >> ($0 * 8)) }
         + [next.isEmpty ? 1 : 0]

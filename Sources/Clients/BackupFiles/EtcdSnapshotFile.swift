@@ -3,7 +3,7 @@
 import SystemPackage
 package import Values
 
-/// A snapshot of etcd's database, which ends with a digest of everything before.
+/// An etcd snapshot file, which ends with a digest of all preceding bytes.
 ///
 /// Source: server/etcdserver/api/v3rpc/maintenance.go of etcd.
 package struct EtcdSnapshotFile: Sendable {
@@ -16,7 +16,7 @@ package struct EtcdSnapshotFile: Sendable {
   private static let digestSize = 32
   private static let pieceSize = 1 << 20
 
-  /// Whether the file begins like a database of etcd, complete or not.
+  /// Whether the file starts with an etcd database header, even if it is truncated.
   ///
   /// Source: bbolt's `magic`, which follows the 16 bytes of the first page's header.
   /// - Throws: `Errno` if it cannot be read.

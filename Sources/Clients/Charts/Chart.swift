@@ -88,7 +88,7 @@ package struct Chart: Sendable {
       .flatMap { files -> [JSONValue] in files.isEmpty ? [.object([:])] : files.map(\.values) }
   }
 
-  /// Returns the encrypted values of a values file in clear.
+  /// Returns the plaintext of the encrypted values in a values file.
   package static func decryptedValues(in path: String, of cluster: ClusterSpec) throws
     -> [Sensitive]
   {

@@ -36,9 +36,8 @@ package enum ChartDirectory {
     return Digest(of: lines.joined())
   }
 
-  /// Returns the sorted paths of the files below `directory`, also behind links, as Helm finds
-  /// them.
-  /// - Throws: `Failure` (`invalidInput`) if links form a cycle.
+  /// Returns the sorted paths of the files below `directory`, following symlinks as Helm does.
+  /// - Throws: `Failure` (`invalidInput`) if symlinks form a cycle.
   package static func files(in directory: String) throws -> [String] {
     try files(in: directory, below: [])
   }
@@ -50,7 +49,7 @@ package enum ChartDirectory {
     guard !parents.contains(real) else {
       throw Failure(
         .invalidInput,
-        "the links in a chart form a cycle: \(directory) leads back to \(real)",
+        "the symlinks in a chart form a cycle: \(directory) leads back to \(real)",
         remedy: "remove the link"
       )
     }

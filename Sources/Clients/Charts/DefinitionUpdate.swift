@@ -8,7 +8,7 @@ import Values
 
 /// Decides whether a chart's custom resource definition may replace the cluster's version.
 ///
-/// The API server drops a field from all objects as soon as their schema loses it.
+/// The API server drops a field from all objects as soon as it is removed from their schema.
 struct DefinitionUpdate: Sendable {
   enum Verdict: Sendable, Equatable {
     case apply

@@ -9,7 +9,8 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Keeps the passwords, keys and certificates that a chart generates anew at each rendering.
+/// Preserves the passwords, keys and certificates that a chart regenerates each time it is
+/// rendered.
 ///
 /// The chart is rendered twice, and a value that differs between the two is considered generated.
 /// The cluster's existing value is then kept.
@@ -135,7 +136,7 @@ extension GeneratedValues.Versions {
   /// restarted.
   private static let restartKey = "kubewright/release-checksum"
 
-  /// Whether an interrupted run has restarted its pods for this release already.
+  /// Whether an interrupted run has already restarted this workload's pods for this release.
   fileprivate var hasRestarted: Bool {
     let mark = live?["metadata"]?["annotations"]?[Self.restartKey]
     return mark != nil && mark == first.content["metadata"]?["annotations"]?[Self.restartKey]

@@ -134,7 +134,7 @@ struct Helm: Sendable {
     return Redactor(chart.decrypted).redact((places.distinct + [hidden]).joined(separator: ": "))
   }
 
-  /// Returns an environment in which Helm sees no cluster, plugin or proxy of the user.
+  /// Returns an environment that hides the user's cluster, plugins and proxy from Helm.
   private static func isolated(in directory: String) -> [String: String?] {
     var changes: [String: String?] = [:]
     for name in ProcessInfo.processInfo.environment.keys

@@ -20,7 +20,7 @@ struct PresetUpgradeCheck: Sendable {
   /// The other pod networks, if this preset is a pod network.
   private let rivals: [Preset]
 
-  /// Returns the object at a path of the API.
+  /// Returns the object at an API path.
   typealias Reader = (String) async throws -> JSONValue?
 
   var isPodNetwork: Bool { !rivals.isEmpty }
@@ -37,7 +37,7 @@ struct PresetUpgradeCheck: Sendable {
     rivals = isNetwork ? CNIType.allCases.filter { $0 != cni }.compactMap(\.preset) : []
   }
 
-  /// Returns the release's workload as the cluster has it.
+  /// Returns the release's live workload.
   func running(_ get: Reader) async throws -> JSONValue? {
     guard let workload = release.workload else { return nil }
     return try await get(Self.path(of: workload, in: preset))
@@ -78,7 +78,7 @@ struct PresetUpgradeCheck: Sendable {
         throw Failure(
           .preflight,
           "\(preset.title) is not the cluster's pod network",
-          why: "running pods are connected by \(rival.title)",
+          why: "running pods use \(rival.title)",
           remedy:
             "restore the previous cni.type: the pod network of a running cluster cannot change"
         )
@@ -159,7 +159,7 @@ struct PresetUpgradeCheck: Sendable {
     throw Failure(
       .preflight,
       "\(preset.title) cannot go from \(old) to \(new)",
-      why: "it supports only one minor at a time",
+      why: "it can be upgraded only one minor version at a time",
       remedy: "first run `kubewright up` with the newest patch release of \(next) in spec.charts: "
         + "{name: \(release.name), version: \(next).PATCH}"
     )

@@ -83,7 +83,7 @@ extension ClusterSpec {
     return all
   }
 
-  /// Returns a warning for each range of MetalLB among `objects` that does not fit the spec.
+  /// Returns a warning for each MetalLB address range in `objects` that conflicts with the spec.
   package func poolWarnings(among objects: [APIObject]) -> [String] {
     var warnings: [String] = []
     for pool in objects where pool.groupKind == GroupKind("IPAddressPool.metallb.io") {

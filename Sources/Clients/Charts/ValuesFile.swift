@@ -5,7 +5,7 @@ import Values
 /// The values of one file, and which of them were encrypted.
 struct ValuesFile: Sendable {
   let values: JSONValue
-  /// The values with a placeholder for each encrypted text and number.
+  /// The values with a placeholder for each encrypted string and number.
   private(set) var placeholders: JSONValue
   private(set) var decrypted: [Sensitive] = []
 
@@ -14,7 +14,7 @@ struct ValuesFile: Sendable {
     placeholders = values
   }
 
-  /// `stored` is the document before its decryption: SOPS can leave some values in clear.
+  /// `stored` is the document before its decryption: SOPS can leave some values unencrypted.
   init(_ values: JSONValue, stored: JSONValue?) {
     self.init(values)
     let replaced = replacing(values, stored: stored)

@@ -4,7 +4,7 @@ package import Manifests
 package import Values
 
 extension ApplyResult.Rejection {
-  /// Why the API server could not even read the object.
+  /// Creates the rejection for an object that the API server could not even read.
   package init(_ failure: Failure) {
     self.init(status: failure.status ?? 0, message: Self.shortened(failure.why ?? failure.what))
   }
@@ -16,7 +16,7 @@ extension ApplyResult.Rejection {
     "failed to create typed patch object", "unable to convert unstructured object",
   ]
 
-  /// Reads the answer to a request that sent `object`.
+  /// Parses the response to a request that sent `object`.
   init(_ reply: SecureClient.Reply, to object: JSONValue) {
     let answer = JSONValue.parse(reply.body)
     let message = answer?["message"]?.string ?? reply.text
@@ -67,7 +67,7 @@ extension ApplyResult.Rejection {
     return text
   }
 
-  /// Keeps the end of a long message too, because the reason is often there.
+  /// Truncates a long message, but keeps its end too, because the reason is often there.
   private static func shortened(_ text: String) -> String {
     TerminalText.escape(text.count <= 400 ? text : "\(text.prefix(250)) … \(text.suffix(150))")
   }

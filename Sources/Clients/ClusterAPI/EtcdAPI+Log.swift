@@ -14,7 +14,7 @@ import Foundation
 /// next start, it reads only the entries after that. No API request can trigger a checkpoint.
 /// Source: DefaultSnapshotCount and shouldSnapshotToDisk in etcdserver/server.go of etcd v3.6.14.
 extension EtcdAPI {
-  /// Whether the member has saved a checkpoint since it started; nil if it does not say.
+  /// Whether the member has saved a checkpoint since it started; nil if it does not report that.
   package func hasCheckpoint() async throws -> Bool? {
     let metric = "etcd_snap_fsync_duration_seconds_count "
     let line = try await client.send("GET", "/metrics").text.split(separator: "\n")

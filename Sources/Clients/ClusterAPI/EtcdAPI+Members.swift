@@ -27,7 +27,7 @@ extension EtcdAPI {
     return (answer["members"]?.array ?? []).map(Member.init)
   }
 
-  /// Returns the IDs of this member and of those that it is connected to; nil if it does not say.
+  /// Returns the IDs of this member and of its connected peers; nil if it does not report them.
   ///
   /// Source: the metric `etcd_network_active_peers`, which etcd 3.4 and later have.
   package func connectedMembers() async throws -> Set<String>? {
@@ -46,7 +46,7 @@ extension EtcdAPI {
     return connected.isEmpty ? nil : connected
   }
 
-  /// Returns the size limit with which the member runs, in bytes; nil if it reports none.
+  /// Returns the running member's database size limit, in bytes; nil if it reports none.
   package func runningQuota() async throws -> Int? {
     let name = "etcd_server_quota_backend_bytes "
     let lines = try await client.send("GET", "/metrics").text.split(separator: "\n")
@@ -79,7 +79,7 @@ extension EtcdAPI {
     _ = try await call("cluster/member/promote", ["ID": .string(id)])
   }
 
-  /// Removes a member for good: its etcd exits, and cannot rejoin with the old data.
+  /// Removes a member permanently: its etcd exits, and cannot rejoin with the old data.
   package func remove(_ id: String) async throws {
     try await change("cluster/member/remove", ["ID": .string(id)])
   }

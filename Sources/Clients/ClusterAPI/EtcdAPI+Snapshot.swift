@@ -9,7 +9,7 @@ import Foundation
 #endif
 
 extension EtcdAPI {
-  /// Sends the member's database to `write`, piece by piece, in the format of `etcdctl snapshot save`.
+  /// Streams the member's database to `write`, in the format of `etcdctl snapshot save`.
   ///
   /// It works without quorum.
   /// - Throws: `Failure`: `unreachable`, or `step` with etcd's message.

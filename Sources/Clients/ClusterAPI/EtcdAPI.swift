@@ -89,9 +89,9 @@ package struct EtcdAPI: Sendable {
     )
   }
 
-  /// The first minor whose status has the alarms.
+  /// The first etcd minor version whose status response includes the alarms.
   ///
-  /// Source: the answers of etcd 3.2.21 and 3.3.10 with a full database.
+  /// Source: the responses of etcd 3.2.21 and 3.3.10 with a full database.
   private static let alarmsInStatus = Minor(3, 4)
 
   /// Returns the alarms in the status format of later etcd releases; none if quorum is lost.

@@ -6,7 +6,7 @@ import Values
 extension KubernetesAPI {
   /// Discovers the kinds of `apiVersions`, and `kinds` in any version.
   ///
-  /// It ignores those that the API does not serve, and does not ask again for `known` ones.
+  /// It skips those that the API server does not serve, and does not rediscover `known` resources.
   package func resources(
     of apiVersions: Set<String>,
     kinds: [GroupKind] = [],

@@ -3,7 +3,7 @@
 import Manifests
 import Values
 
-/// Requests that move pods away from a node.
+/// Requests that drain a node.
 extension KubernetesAPI {
   /// Returns the pods of a node.
   package func pods(on node: String) async throws -> [NodePod] {

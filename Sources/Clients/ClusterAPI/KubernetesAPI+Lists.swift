@@ -8,7 +8,7 @@ extension KubernetesAPI {
   /// A node with many images takes more than 20 KB.
   private static let pageSize = 250
 
-  /// How often a list starts again because its continue token expired.
+  /// The maximum number of times that a list restarts because its continue token expired.
   private static let restartLimit = 5
 
   /// Returns all objects of the collection at `path`, which may have a query; none if it does not
@@ -21,7 +21,8 @@ extension KubernetesAPI {
 
   /// Like `list`, but keeps only what `read` returns for each object.
   ///
-  /// It requests pages, because the answer with all objects of a large cluster would be too large.
+  /// It paginates, because a single response with all objects of a large cluster would be too
+  /// large.
   package func list<Item>(
     _ path: String,
     _ read: (JSONValue) -> Item
@@ -29,14 +30,15 @@ extension KubernetesAPI {
     try await versionedList(path, without: [], read).items
   }
 
-  /// Like `list`, but the objects lack their managed fields, which are nearly half of a pod's text.
+  /// Like `list`, but drops the objects' `managedFields`, which make up nearly half of a pod's
+  /// JSON.
   package func skim<Item>(_ path: String, _ read: (JSONValue) -> Item) async throws -> [Item] {
     try await versionedList(path, without: Self.managedFields, read).items
   }
 
   static let managedFields: [String] = ["items", "metadata", "managedFields"]
 
-  /// Like `list`, and also returns the resourceVersion at which a watch continues.
+  /// Like `list`, and also returns the resourceVersion to start a watch from.
   func versionedList<Item>(
     _ path: String,
     without keys: [String],

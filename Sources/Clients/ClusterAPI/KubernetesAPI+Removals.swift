@@ -2,7 +2,7 @@
 
 package import Values
 
-/// An API that a later release of Kubernetes removes, and that clients use.
+/// An API that clients still use, and that a later Kubernetes release removes.
 package struct RemovedAPI: Sendable, Hashable, Comparable {
   /// `ingresses of extensions/v1beta1`.
   package let name: String
@@ -35,7 +35,8 @@ package struct RemovedAPI: Sendable, Hashable, Comparable {
 }
 
 extension KubernetesAPI {
-  /// Returns the APIs that clients have used since this server started, and that are removed later.
+  /// Returns the APIs that clients have used since this server started, and that a later release
+  /// removes.
   package func removedAPIs() async throws -> Set<RemovedAPI> {
     var found: Set<RemovedAPI> = []
     _ = try await client.lines("GET", "/metrics", body: nil, deadline: .seconds(30)) { line in

@@ -36,7 +36,7 @@ extension KubernetesAPI {
   }
 
   private func update(_ request: JSONValue, status: JSONValue) async throws -> Bool {
-    // Unlike other names, those of requests may contain `?` and spaces.
+    // Unlike other object names, CertificateSigningRequest names may contain `?` and spaces.
     let name = (request["metadata"]?["name"]?.string ?? "").percentEncoded
     let version = request["metadata"]?["resourceVersion"] ?? .null
     do {

@@ -10,7 +10,7 @@ package struct KubernetesAPI: Sendable {
   /// The maximum number of small requests in flight, enough to keep a slow link busy.
   package static let requestLimit = 64
 
-  /// How often to repeat a request that a ready server does not answer.
+  /// How many times to retry a request that a ready server does not answer.
   @TaskLocal private static var repeats: Int = 0
 
   /// Runs `body`, and retries its requests while an API server recovers from an etcd outage.
@@ -52,7 +52,7 @@ package struct KubernetesAPI: Sendable {
     return value
   }
 
-  /// Repeats `request` for some seconds while the API server has lost its etcd member and
+  /// Retries `request` for a few seconds while the API server has lost its etcd member and
   /// reconnects to another.
   ///
   /// A request that is reported as failed may have succeeded, so it must be idempotent.
@@ -150,10 +150,10 @@ package struct KubernetesAPI: Sendable {
     return value
   }
 
-  /// Sends a request, and repeats it up to ten times while the server answers 429.
+  /// Sends a request, and retries it up to ten times while the server answers 429.
   ///
-  /// After a 429, the server has made no change. It is busy, or fills the cache of a kind, as at
-  /// the first request for a custom resource.
+  /// After a 429, the server has made no change. It is busy, or is still filling a kind's watch
+  /// cache, as on the first request for a custom resource.
   func send(
     _ method: String,
     _ path: String,
@@ -197,7 +197,7 @@ package struct NodeStatus: Sendable, Equatable, Codable {
   package var kubeletVersion: String
   package var runtime: String
   package var architecture: String
-  /// The release of its kernel, as `uname -r` prints it.
+  /// The kernel release, as `uname -r` prints it.
   package var kernel: String
   /// With two IP families, a pair: `10.244.0.0/24,fd00:10:244::/64`.
   package var podCIDR: String?
@@ -205,9 +205,9 @@ package struct NodeStatus: Sendable, Equatable, Codable {
   package var internalIP: String?
   /// Whether new pods may run there.
   package var isSchedulable: Bool
-  /// The taints that keep pods away: `key=value:NoSchedule`.
+  /// The taints that repel pods: `key=value:NoSchedule`.
   package var taints: Set<String>
-  /// Whether Kubewright cordoned it, and has to uncordon it.
+  /// Whether Kubewright cordoned the node, and has to uncordon it.
   package var isDrained: Bool
   /// How many pods its kubelet accepts.
   package var maxPods: Int?

@@ -31,7 +31,7 @@ package struct NodePod: Sendable, Equatable {
   package let isLeaving: Bool
   /// Whether the pod is terminating, and none of its containers runs any more.
   ///
-  /// Kubelets of 1.20 keep its record up to a minute longer, until they clean up its sandbox.
+  /// Kubelets of 1.20 keep the Pod object up to a minute longer, until they clean up its sandbox.
   /// Source: kubernetes/kubernetes issue 97288.
   package let hasEnded: Bool
   /// The termination grace period.
@@ -42,7 +42,7 @@ package struct NodePod: Sendable, Equatable {
   package let readinessChanged: String?
   /// Whether a container has a readiness probe.
   package let isProbed: Bool
-  /// Whether a container waits for its next start, because it has crashed several times.
+  /// Whether a container is in a crash loop, and is waiting to be restarted.
   package let isCrashing: Bool
   /// Whether the scheduler has found no node for it.
   package let isUnschedulable: Bool
@@ -54,7 +54,7 @@ package struct NodePod: Sendable, Equatable {
   ///
   /// By then, each container has run 30 s longer than it did before its last crash.
   private let stableAt: Timestamp?
-  /// Whether a container has the token of a service account.
+  /// Whether a container mounts a service account token.
   package let mountsToken: Bool
   /// The PVCs that it uses, as `NAMESPACE/NAME`.
   package let claims: [String]

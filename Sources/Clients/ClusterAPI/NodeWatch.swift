@@ -7,7 +7,7 @@ import Values
 /// Source: kubernetes.io, "Kubernetes API Concepts", efficient detection of changes.
 package struct NodeWatch: Sendable {
   private let names: Set<String>
-  /// The resourceVersion that `nodes` have; nil if they must be listed.
+  /// The resourceVersion of `nodes`; nil if they must be listed again.
   private var version: String?
   /// The nodes that have registered, by name.
   package private(set) var nodes: [String: NodeStatus] = [:]

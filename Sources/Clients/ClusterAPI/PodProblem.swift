@@ -110,8 +110,8 @@ package struct PodProblem: Sendable, Equatable {
 
   /// Returns the problem with the reason from an event.
   ///
-  /// During the kubelet's back-off, only the event has the registry's answer. Why a sandbox or a
-  /// volume fails is only in events.
+  /// During the kubelet's back-off, only the event has the registry's response. Sandbox and volume
+  /// failures are also explained only in events.
   package func told(by event: String) -> Self {
     var problem = self
     switch kind {

@@ -16,7 +16,7 @@ struct RecordBuffer {
   private let framing: Framing
   private var position = Position.outsideString
   private var depth = 0
-  /// The beginning of a record whose end has not arrived.
+  /// The start of an incomplete record.
   private(set) var rest: [UInt8] = []
 
   init(_ framing: Framing) {

@@ -44,13 +44,14 @@ package struct SecureClient: Sendable {
     case token(Sensitive)
   }
 
-  /// Answers requests instead of a server, in simulations.
+  /// A handler that replaces the server in simulations.
   package typealias Exchange =
     @Sendable (_ method: String, _ path: String, _ body: [UInt8]?) async throws -> Reply
 
   /// The host in the URL of an API server behind a port forward from 127.0.0.1.
   ///
-  /// All API servers have this name in their certificates. kubeadm's do not have 127.0.0.1.
+  /// All API servers have this name in their certificates. kubeadm's certificates do not include
+  /// 127.0.0.1.
   package static let forwardedServer = "kubernetes.default"
 
   private enum Channel: Sendable {
@@ -182,11 +183,11 @@ package struct SecureClient: Sendable {
     }
   }
 
-  /// Sends a request whose answer may be of any size, and passes its records to `read`.
+  /// Sends a request whose response may be of any size, and streams its records to `read`.
   ///
-  /// `deadline` is for the whole answer. The request ends early if `isDone` returns true.
+  /// `deadline` covers the whole response. The request ends early if `isDone` returns true.
   ///
-  /// - Returns: the status; for other statuses than 2xx, `read` gets the error's lines.
+  /// - Returns: the status; for a non-2xx status, `read` gets the lines of the error body.
   /// - Throws: `Failure` (`unreachable`), and errors of `read`.
   func lines(
     _ method: String,

@@ -57,7 +57,7 @@ package struct Workload: Sendable, Equatable {
     self.init(object, kind)
   }
 
-  /// Reads an item of a list, which does not name its kind.
+  /// Parses a list item, which has no `kind` field.
   package init(_ object: JSONValue, _ kind: Kind) {
     let metadata = object["metadata"]
     let spec = object["spec"]
@@ -133,7 +133,7 @@ package struct Workload: Sendable, Equatable {
 
   private func missing(excusing excused: Int) -> String? {
     guard isObserved else { return "its controller has not seen it yet" }
-    // A Deployment that was paused from its start has no pods.
+    // A Deployment that was created paused has no pods.
     let due: Int = hold == .paused ? min(wanted, created) : wanted
     let needed: Int = max(due - excused, min(due, 1))
     if updated < needed - exempt { return "\(updated) of \(wanted - exempt) pods are up to date" }

@@ -71,7 +71,7 @@ package struct Authorities: Sendable, Equatable {
     )
   }
 
-  /// Why a path cannot be used; messages have the path before it.
+  /// Why a path cannot be used; messages prefix this text with the path.
   private struct Fault: Error {
     let text: String
   }
@@ -96,7 +96,7 @@ package struct Authorities: Sendable, Equatable {
     return isDirectory
   }
 
-  /// Whether OpenSSL finds a file of this name in a directory: `0a1b2c3d.0`.
+  /// Whether this is a hashed file name that OpenSSL looks up in a CA directory: `0a1b2c3d.0`.
   private static func isHashed(_ name: String) -> Bool {
     let parts = name.split(separator: ".")
     return parts.count == 2 && parts[0].count == 8 && parts[0].allSatisfy(\.isHexDigit)

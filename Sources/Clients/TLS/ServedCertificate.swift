@@ -30,7 +30,8 @@ package enum ServedCertificate {
     let address = "\(host):\(port)"
     var configuration = TLSConfiguration.makeClientConfiguration()
     configuration.certificateVerification = .noHostnameVerification
-    // Trust nobody: the default would read this machine's CA certificates, which may be missing.
+    // Use an empty trust store: the default would load this machine's CA certificates, which may be
+    // missing.
     configuration.trustRoots = .certificates([])
     // Servers with several names choose their certificate by SNI, which does not allow IP
     // addresses.

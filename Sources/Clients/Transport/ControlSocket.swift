@@ -45,8 +45,9 @@ final class ControlSocket: Sendable {
 
   /// Asks the master to end its sessions and exit.
   ///
-  /// These are the messages of `ssh -O exit`, as OpenSSH's PROTOCOL.mux has them: hello with the
-  /// protocol's version, then the request with its number. Each begins with its length and type.
+  /// These are the messages that `ssh -O exit` sends, as specified in OpenSSH's PROTOCOL.mux: a
+  /// hello with the protocol version, then the request with its ID. Each begins with its length and
+  /// type.
   func endMaster() {
     let words: [UInt32] = [8, 0x0000_0001, 4, 8, 0x1000_0005, 0]
     let message = words.flatMap { word in withUnsafeBytes(of: word.bigEndian) { Array($0) } }

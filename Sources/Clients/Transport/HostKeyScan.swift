@@ -56,7 +56,7 @@ struct HostKeyScan: Sendable {
 }
 
 extension SSHDiagnosis {
-  /// How often to try again if an sshd has too many logins at once.
+  /// How many times to retry if sshd has too many concurrent logins.
   private static let retries: Int = 5
 
   /// - Throws: the reason for a failed attempt, unless another attempt can succeed.

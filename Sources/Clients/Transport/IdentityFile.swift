@@ -28,7 +28,7 @@ package struct IdentityFile: Sendable {
     }
   }
 
-  /// Returns the reason for a refused login, if it is this file; `log` has the messages of ssh.
+  /// Returns the failure if this file caused a rejected login; `log` is the output of ssh.
   func fault(log: [String], host: String) -> Failure? {
     guard let line = log.first(where: { $0.hasPrefix("Load key \"\(path)\"") }) else { return nil }
     let remedy =
@@ -56,7 +56,7 @@ package struct IdentityFile: Sendable {
     }
     if text.hasPrefix("PuTTY-User-Key-File") {
       return (
-        "it has the format of PuTTY", "convert it: puttygen \(file) -O private-openssh -o NEW"
+        "it is in PuTTY format", "convert it: puttygen \(file) -O private-openssh -o NEW"
       )
     }
     if bytes.contains(0) { return ("it is not ASCII text", UserText.nulAdvice) }

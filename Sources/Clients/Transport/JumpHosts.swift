@@ -2,8 +2,8 @@
 
 /// Limits how many connections through one jump host open at the same time.
 ///
-/// With the default of sshd (MaxStartups 10:30:100), it drops some connections while more than ten have
-/// not logged in.
+/// By default (MaxStartups 10:30:100), sshd drops some connections while more than ten are
+/// unauthenticated.
 actor JumpHosts {
   static let shared = JumpHosts()
 

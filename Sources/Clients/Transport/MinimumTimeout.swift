@@ -1,36 +1,36 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The value of `--timeout`: no time limit is shorter than `least`.
+/// The value of `--timeout`: no timeout is shorter than `least`.
 ///
-/// Each limit has a default that suits ordinary machines. `--timeout` raises all of them for slow
-/// ones.
+/// Each timeout has a default that suits ordinary machines. `--timeout` raises all of them for slow
+/// machines.
 package struct MinimumTimeout: Sendable, Equatable {
   private let least: Duration
 
-  /// Leaves every limit at its default.
+  /// Leaves every timeout at its default.
   package static let standard = Self(.zero)
 
   package init(_ least: Duration) {
     self.least = least
   }
 
-  /// Returns the limit whose default is `usual`.
+  /// Returns the timeout whose default is `usual`.
   package func limit(_ usual: Duration) -> Duration { max(usual, least) }
 
-  /// Returns the option that raises a limit which has run out: `--timeout 120`.
+  /// Returns the option to suggest after a timeout has expired: `--timeout 120`.
   package static func option(beyond limit: Duration) -> String {
     "--timeout \(max(60, 2 * limit.components.seconds))"
   }
 }
 
-/// The time limits of an SSH connection.
+/// The timeouts of an SSH connection.
 struct SSHLimits: Sendable {
   /// For TCP, key exchange and login together.
   let login: Duration
-  /// How long the host of an open connection may be silent.
+  /// How long the host may be unresponsive on an open connection.
   private let leastSilence: Duration
 
-  /// The pause between two keep-alive messages, in seconds.
+  /// The keep-alive interval in seconds.
   static let aliveInterval: Int64 = 10
 
   init(_ minimumTimeout: MinimumTimeout = .standard) {

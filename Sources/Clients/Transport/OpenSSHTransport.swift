@@ -66,12 +66,14 @@ package struct OpenSSHTransport: Transport {
     try await connection.reaching(address).privateForward(to: address, port: port)
   }
 
-  /// Connects, and returns the key in known_hosts that has verified the host; nil if none has.
+  /// Connects, and returns the key in known_hosts that the host was verified with; nil if there is
+  /// none.
   package func verifiedHostKey() async throws -> String? {
     VerifiedHostKey.find(inLog: SSHConnection.readLog(try await connection.arguments().log))
   }
 
-  /// Returns the text of a `HostKeyRule` that needs no answer from the host; nil for known_hosts.
+  /// Returns the text of a `HostKeyRule` that can be applied without querying the host; nil for
+  /// known_hosts.
   package func pinnedHostKey() async throws -> String? {
     try await connection.pinned()?.description
   }

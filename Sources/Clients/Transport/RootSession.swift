@@ -17,7 +17,7 @@ enum SessionInput: Sendable {
   /// If no password precedes it, the process reads the file directly.
   case file(FileDescriptor)
 
-  /// Returns to the start of the file, for another attempt.
+  /// Rewinds the file for a retry.
   func rewind() throws {
     guard case .file(let file) = self else { return }
     try file.seek(offset: 0, from: .start)
@@ -205,7 +205,8 @@ struct RootSession: Sendable {
 
 /// How this process handles signals.
 enum SignalDisposition {
-  /// Makes writing to an ended process an error, instead of a signal that ends this process.
+  /// Ignores SIGPIPE, so that writing to a process that has exited fails instead of killing this
+  /// one.
   ///
   /// swift-subprocess restores the default for child processes.
   static let brokenPipesIgnored: Bool = {

@@ -16,7 +16,7 @@ struct SSHArguments: Sendable {
   var socket: String { directory + "/s" }
   var log: String { directory + "/log" }
 
-  /// Seconds until an unused connection closes after a crash of Kubewright.
+  /// How many seconds an idle connection stays open after Kubewright crashes.
   private static let persistence = 20
 
   /// Returns the ssh configuration of a connection.

@@ -78,7 +78,7 @@ actor SSHConnection {
     }
   }
 
-  /// Returns the rule for the host's key, after asking the host if the rule lacks the key.
+  /// Returns the rule for the host's key, fetching the key from the host if the rule lacks it.
   func pinned() async throws -> HostKeyRule? {
     guard let text = destination.hostKey else { return nil }
     guard let rule = HostKeyRule(text) else {

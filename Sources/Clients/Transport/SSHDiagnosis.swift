@@ -43,7 +43,7 @@ package struct SSHDiagnosis: Sendable {
     lines.contains { line in phrases.contains { line.contains($0) } }
   }
 
-  /// Whether an sshd closed the connection before the login, as it does with too many at once.
+  /// Whether sshd dropped the connection before login, as it does with too many concurrent logins.
   var isDropped: Bool {
     keyFailure == nil && jumpFailure == nil && loginFailure == nil && networkFailure == nil
       && says("kex_exchange_identification", "ssh_exchange_identification")
@@ -102,14 +102,14 @@ package struct SSHDiagnosis: Sendable {
     return nil
   }
 
-  /// The arguments with which ssh-keyscan asks that host.
+  /// The ssh-keyscan arguments for that host.
   private var scanTarget: String {
     guard let name = rejectedName else { return "ADDRESS" }
     guard let match = name.wholeMatch(of: /\[(.+)\]:(\d+)/) else { return Shell.quote(name) }
     return "-p \(match.output.2) \(Shell.quote(String(match.output.1)))"
   }
 
-  /// The key that the last host has shown, alone or in a certificate.
+  /// The key that the last hop presented, either plain or in a certificate.
   private var shown: String? {
     let line: String? = details("debug1: Server host ").last
     return line?.firstMatch(of: /: (\S+?)(?:-cert-v01@openssh.com)? (SHA256:[^\s,]+)/)
@@ -124,7 +124,7 @@ package struct SSHDiagnosis: Sendable {
       why: shown,
       remedy: "if the host was reinstalled, compare the fingerprint on its console "
         + "(ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), and write it to the host's "
-        + "ssh.hostKey; otherwise somebody may intercept the connection"
+        + "ssh.hostKey; otherwise somebody may be intercepting the connection"
     )
   }
 
@@ -157,7 +157,7 @@ package struct SSHDiagnosis: Sendable {
           + "(ssh-keygen -lf /etc/ssh/ssh_host_ed25519_key.pub), then remove the old key "
           + "(ssh-keygen -R \(Shell.quote(rejectedName ?? "ADDRESS")))"
           + (jumpHost == nil ? " or write the new one to ssh.hostKey; " : "; ")
-          + "otherwise somebody may intercept the connection"
+          + "otherwise somebody may be intercepting the connection"
       )
     }
     if says("key is known for", "Host key verification failed", "No matching host key fingerprint")

@@ -96,7 +96,7 @@ struct OutputText: Sendable {
 /// The last 256 KiB of standard error, without the session's control lines.
 struct ErrorText: Sendable {
   private static let limit = 256 << 10
-  /// Only this much is searched for sudo's prompts, which come first.
+  /// How many leading bytes are searched for sudo's prompts, which come first.
   private static let headLimit = 64 << 10
 
   private let token: String

@@ -2,17 +2,16 @@
 
 import Synchronization
 
-/// Lets a session wait for other sessions on its connection, because hardened hosts allow only one
-/// or two.
+/// Queues the sessions of a connection, because hardened hosts allow only one or two.
 final class SessionQueue: Sendable {
   private let running = Atomic(0)
 
-  /// How often to try a refused session while no other session runs.
+  /// How many times to try a refused session while no other session is running.
   ///
   /// A cancelled session may still occupy its slot on the host for up to a second.
   private static let attempts = 15
 
-  /// Repeats `session` while the host refuses it, for at most `limit`.
+  /// Retries `session` while the host refuses it, for at most `limit`.
   func run(within limit: Duration, _ session: () async throws -> SessionOutcome) async throws
     -> SessionOutcome
   {

@@ -37,7 +37,7 @@ actor SudoAccess {
         throw Failure(
           .invalidInput,
           host: host,
-          "the password for sudo has several lines"
+          "the sudo password contains a line break or a NUL character"
         )
       }
       return password

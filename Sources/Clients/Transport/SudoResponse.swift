@@ -9,7 +9,7 @@ enum SudoResponse: Sendable {
   case passwordNeeded
   case wrongPassword(Failure)
   case refused(Failure)
-  /// sudo has no message: the connection broke, or root's sh did not start.
+  /// sudo printed nothing: the connection broke, or root's sh did not start.
   case silent
 
   init(_ outcome: SessionOutcome, host: String) {

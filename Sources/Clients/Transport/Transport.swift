@@ -40,8 +40,8 @@ package protocol Transport: Sendable {
 
   /// Forwards a Unix socket to `address:port` as seen from the host, until `close`.
   ///
-  /// Unlike a port, it is out of reach for other users of this machine. Returns nil if this machine is
-  /// the host.
+  /// Unlike a port, the socket is not accessible to other users of this machine. Returns nil if
+  /// this machine is the host.
   func privateForward(to address: String, port: Int) async throws -> String?
 
   /// Ends the connection and its forwards.

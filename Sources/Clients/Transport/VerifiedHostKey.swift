@@ -8,13 +8,13 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Finds the line of known_hosts with which ssh has verified a host.
+/// Finds the known_hosts entry that ssh verified a host with.
 ///
 /// The key comes from the operator's file, never from the host.
 enum VerifiedHostKey {
   /// Returns the key as `ssh-ed25519 AAAA…`, given the output of `ssh -v` for a successful login.
   ///
-  /// Returns nil if no line has the key, as when a certificate authority vouches for the host.
+  /// Returns nil if no line has the key, as when a certificate authority signed the host's key.
   static func find(inLog log: String, read: (String) -> String? = text) -> String? {
     let lines = log.split(whereSeparator: \.isNewline)
     // The lines about jump hosts come first.

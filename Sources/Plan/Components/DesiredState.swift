@@ -6,7 +6,7 @@ import Values
 
 /// The desired state of a host.
 package enum DesiredState {
-  /// The components in the order in which a host gets them.
+  /// The components, in the order in which they are applied to a host.
   ///
   /// The kubelet comes before the components that its first pods can wait for, because it starts
   /// slowly: up to 1.23 it first looks for Docker, which takes 5 s on hosts without it.

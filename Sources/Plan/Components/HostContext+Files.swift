@@ -109,7 +109,7 @@ extension HostContext {
     ].map(\.asCredential)
   }
 
-  /// Returns the certificate of a CA, whose key stays with the operator.
+  /// Returns the certificate of a CA, whose key stays on the operator's machine.
   func caCertificate(
     _ name: AuthorityName,
     at path: String,
@@ -263,7 +263,7 @@ extension Sequence<Resource> {
     map { StagedResource(stage, $0) }
   }
 
-  /// The resources for which units that read them must restart.
+  /// The resources whose changes require a restart of the units that read them.
   var dependencies: [ResourceID] {
     filter {
       switch $0 {

@@ -38,7 +38,7 @@ extension HostContext {
 }
 
 extension ResourceID {
-  /// The ID without the directory on flash, where switches keep their files.
+  /// The ID without the flash directory prefix that switches store their files under.
   package var atUsualPath: ResourceID {
     ResourceID(kind: kind, name: String(name.trimmingPrefix(Layout.flash)))
   }

@@ -42,13 +42,13 @@ package struct HostContext: Sendable {
   package let etcdInitialCluster: EtcdInitialCluster?
   /// The etcd cluster that the host's member belongs to; nil if all members start together.
   package let etcdIdentity: EtcdIdentity?
-  /// Whether a member of etcd connects to the others from another address than its certificate names.
+  /// Whether an etcd member connects to its peers from an address that is not in its certificate.
   package let hasHiddenMember: Bool
   package let registryFiles: RegistryFiles
   package var userFiles = UserFiles()
-  /// Whether the host of a control plane or of a member of etcd does not answer.
+  /// Whether a control-plane host or an etcd host is unreachable.
   package var hasOutage = false
-  /// Whether the boot script of user data started this run.
+  /// Whether the user data's boot script started this run.
   package let isBoot: Bool
 
   package init(
@@ -126,7 +126,7 @@ package struct BinaryFile: Sendable, Equatable, Codable {
   var isKept = false
   /// Whether Kubewright has made this image archive, because no source has one.
   package var isBuiltIn = false
-  /// The release that the file itself names.
+  /// The release embedded in the file.
   package var release: KubernetesVersion?
   /// The file's requirements on hosts, if it is dynamically linked.
   package var linkage: Linkage?
@@ -171,7 +171,7 @@ package enum Stage: String, Sendable, CaseIterable, Codable, Comparable {
   case workers
   /// Pod subnets, labels and taints of registered nodes, through the API; hosts do not change.
   case nodes
-  /// Add-ons and the manifests of the spec; hosts only lose a kube-proxy that these replace.
+  /// Add-ons and the manifests of the spec; on hosts, only a replaced kube-proxy is removed.
   case addons
 
   /// The role of the hosts whose services start in this stage; nil: no service starts.

@@ -4,12 +4,12 @@ package import Facts
 package import Spec
 
 extension HostSpec {
-  /// Returns the profile of the spec, or else the one that the facts show.
+  /// Returns the profile set in the spec, or else the one detected from the facts.
   package func profile(by facts: HostFacts) -> Profile {
     profile ?? (facts.isEOS ? .eos : .generic)
   }
 
-  /// Whether the host loses its disk at each boot, except flash.
+  /// Whether the host loses all files outside flash at each boot.
   ///
   /// Without facts, only the profile of the spec counts.
   package func losesDisk(by facts: HostFacts?) -> Bool {

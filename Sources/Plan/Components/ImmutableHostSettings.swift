@@ -33,7 +33,7 @@ package struct ImmutableHostSettings: Sendable, Equatable {
   package init(_ resources: [ResourceID], observed: [ResourceID: Observation]? = nil) {
     let ids = Set(resources)
     func has(_ unit: String) -> Bool { ids.contains(ResourceID(kind: Unit.kind, name: unit)) }
-    // On switches, files and directories lie on flash.
+    // On switches, files and directories are stored on flash.
     func path(_ kind: String, _ usual: String) -> String? {
       [usual, Layout.flash + usual].first { ids.contains(ResourceID(kind: kind, name: $0)) }
     }
@@ -67,7 +67,7 @@ package struct ImmutableHostSettings: Sendable, Equatable {
       .map { $0.dropFirst(key.count).filter { !" \"'".contains($0) } }
   }
 
-  /// Reads the name in a unit that Kubewright wrote; those of adopted hosts may have variables.
+  /// Reads the node name from a unit that Kubewright wrote; adopted hosts' units may use variables.
   private static func nodeName(in unit: [UInt8]) -> String? {
     guard unit.starts(with: "# Written by kubewright.".utf8) else { return nil }
     let flag = "--hostname-override="

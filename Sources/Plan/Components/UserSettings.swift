@@ -65,7 +65,7 @@ struct UserSettings {
     return flag == "feature-gates" ? Self.gatesKey : "spec.kubernetes.cloudProvider"
   }
 
-  /// Returns the spec key that sets a field, given the names of all its levels.
+  /// Returns the spec key that sets a field, given the components of the field's path.
   func key(ofField levels: [String], of kind: ConfigKind) -> String? {
     // A list counts as one value, including all its items.
     var value = patch(for: kind)

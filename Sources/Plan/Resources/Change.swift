@@ -67,7 +67,7 @@ package struct Change: Sendable, Equatable, Encodable {
   }
 }
 
-/// Files that a service has written for its previous settings, and writes again if they are missing.
+/// Files that a service has written for its previous settings, and recreates if they are missing.
 package struct StaleState: Sendable, Equatable {
   let unit: String
   let files: [String]

@@ -81,7 +81,7 @@ package struct ApplyContext: Sendable {
   var leavingPackages: [String] = []
   /// The resources that the script creates or updates.
   var changed: Set<ResourceID> = []
-  /// How many of the binaries to install have each digest.
+  /// The number of binaries to install, by digest.
   ///
   /// A binary with a unique digest may hard-link the cached file instead of copying it.
   var digestUses: [Digest: Int]

@@ -28,7 +28,7 @@ package enum UnifiedDiff {
       }
     }
 
-    /// Whether the headers of hunks count the line.
+    /// Whether the line counts toward the line counts in hunk headers.
     var isCounted: Bool { text != noNewline }
 
     var isSame: Bool { if case .same = self { true } else { false } }
@@ -65,7 +65,7 @@ package enum UnifiedDiff {
     if lines.last == "" {
       lines.removeLast()
     } else {
-      // A separate line, so that the diff shows if only this changed.
+      // A separate line, so that the diff also shows a change to the final newline alone.
       lines.append(noNewline)
     }
     return lines

@@ -58,7 +58,7 @@ struct BackupCommand: ConsoleCommand {
 
   /// Returns the backups of a cluster that exceed the retention count, never `newest`.
   ///
-  /// Only files with the names that this command gives them count.
+  /// Only files whose names follow this command's naming pattern are counted.
   static func surplus(among files: [String], of cluster: String, newest: String, keep: Int)
     -> [String]
   {

@@ -16,7 +16,7 @@ import Foundation
 struct KubeconfigCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "kubeconfig",
-    abstract: "Print a kubeconfig, or add the administrator's to kubectl's.",
+    abstract: "Print a kubeconfig, or merge the admin kubeconfig into kubectl's configuration.",
     discussion: """
       No host is contacted: the credentials are in the state directory. For an EKS cluster the \
       file names this binary, which gets tokens for your AWS credentials.
@@ -50,7 +50,7 @@ struct KubeconfigCommand: ConsoleCommand {
   )
   var user: String?
 
-  @Option(name: .customLong("group"), help: "Put the user into this group; can be repeated.")
+  @Option(name: .customLong("group"), help: "Add the user to this group; can be repeated.")
   var groups: [String] = []
 
   @Option(help: "Let the user's certificate expire after this many hours (default: \(usualHours)).")

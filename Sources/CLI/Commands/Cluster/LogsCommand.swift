@@ -51,17 +51,17 @@ struct LogsCommand: ConsoleCommand {
   }
 }
 
-/// The options that choose a part of a log.
+/// The options that select which log entries to show.
 struct LogOptions: ParsableArguments {
   @Option(
     name: [.customShort("n"), .long],
-    help: ArgumentHelp("Take this many entries from the end of a log.", valueName: "count")
+    help: ArgumentHelp("Include this many entries from the end of a log.", valueName: "count")
   )
   var lines: Int?
 
   @Option(
     help: ArgumentHelp(
-      "Take all entries since then: 10m, 2h, 1d, or '2026-01-31 12:00' in UTC.",
+      "Include all entries since this time: 10m, 2h, 1d, or '2026-01-31 12:00' in UTC.",
       valueName: "time"
     )
   )

@@ -42,7 +42,7 @@ struct PlanCommand: AsyncParsableCommand {
   @OptionGroup var losses: LossOption
   @OptionGroup var rebuilt: RebuildOption
 
-  @Flag(help: "Leave out how files change.")
+  @Flag(help: "Omit the file diffs.")
   var brief = false
 
   @Flag(name: .shortAndLong, help: "Show each change, and the content of new files too.")

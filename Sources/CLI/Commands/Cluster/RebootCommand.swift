@@ -20,7 +20,7 @@ struct RebootCommand: ConsoleCommand {
   @OptionGroup var spec: SpecOptions
 
   @Argument(
-    help: ArgumentHelp("Hosts of the spec; without any, all.", valueName: "host"),
+    help: ArgumentHelp("Hosts of the spec (default: all).", valueName: "host"),
     completion: Completions.hosts
   )
   var hosts: [String] = []

@@ -74,7 +74,7 @@ struct RenderCommand: ConsoleCommand {
       }
       if result.hasSampleKeys {
         await console.say(
-          "\(session.state.path) has no keys, so those in the output are samples: `up` uses others"
+          "\(session.state.path) has no keys, so the output has sample keys that `up` will not use"
         )
       }
       return await console.out("\(output)/hosts: \(counted(result.hosts, "host"))")

@@ -17,7 +17,7 @@ struct ValidateCommand: ConsoleCommand {
 
   @Flag(
     help:
-      "Only warn of missing or encrypted secrets and missing binaries, as in a pull request."
+      "Only warn about missing or encrypted secrets and missing binaries, as in a pull request."
   )
   var allowMissing = false
 

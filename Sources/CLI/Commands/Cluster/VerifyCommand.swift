@@ -95,7 +95,7 @@ struct CheckReport {
     }
   }
 
-  /// A line for each area, and the checks that failed.
+  /// A summary line for each area, followed by the failed checks.
   private var areas: String {
     var names: [String] = []
     for check in checks where !names.contains(check.area) { names.append(check.area) }

@@ -54,13 +54,13 @@ struct VersionsCommand: ConsoleCommand {
     guard let row = rows.first(where: { $0.name == "kubernetes" }),
       let newest = KubernetesVersion(row.newestPatch), newest.minor == written.minor,
       newest > written
-    else { return await console.say("\(path) stays as it is: no newer patch is known") }
+    else { return await console.say("\(path) is unchanged: no newer patch is known") }
     let old: String = try SpecSource(path: path).text()
     guard let text = SpecReader.text(old, withVersion: newest) else {
       throw Failure(
         .invalidInput,
         "\(path) does not set kubernetes.version itself",
-        remedy: "set \(newest) in its base, which may have other clusters, or add the key here"
+        remedy: "set \(newest) in its base, which other clusters may share, or add the key here"
       )
     }
     var status: stat = stat()

@@ -52,7 +52,7 @@ extension CertificateStatus {
 private struct RenewCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "renew",
-    abstract: "Renew certificates now, for the same keys.",
+    abstract: "Renew certificates now, keeping their keys.",
     discussion: """
       Services that do not read the new certificates by themselves restart, host by host. \
       `kubewright up` does all this in time. With --due, it renews only what is due, never \

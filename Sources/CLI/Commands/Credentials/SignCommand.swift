@@ -31,7 +31,7 @@ struct SignCommand: ConsoleCommand {
         await console.say(proposals.map(\.text).joined())
         try await console.require("Sign?", yes)
       }
-      if signed.isEmpty { await console.say("no approved request waits for a certificate") }
+      if signed.isEmpty { await console.say("no approved request is waiting for a certificate") }
     }
   }
 }

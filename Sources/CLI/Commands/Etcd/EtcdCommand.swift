@@ -66,8 +66,8 @@ private struct SnapshotsCommand: ConsoleCommand {
 private struct SnapshotCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "snapshot",
-    abstract: "Make a snapshot on the host of every member now.",
-    discussion: "Members also make snapshots by themselves: see spec.etcd.snapshots."
+    abstract: "Take a snapshot on every member's host now.",
+    discussion: "Members also take snapshots automatically: see spec.etcd.snapshots."
   )
 
   @OptionGroup var arguments: SpecArguments

@@ -252,7 +252,7 @@ struct LabSpecCommand: ConsoleCommand {
   @Flag(help: "Give nodes, pods and services IPv6 addresses.")
   var ipv6 = false
 
-  @Flag(help: "Give them IPv4 and IPv6 addresses; with --ipv6, the IPv6 address comes first.")
+  @Flag(help: "Use dual-stack (IPv4 and IPv6) addresses; with --ipv6, IPv6 comes first.")
   var dualStack = false
 
   func run(_ console: Console) async throws {

@@ -2,7 +2,7 @@
 
 /// Fits a table into a terminal, without cutting or omitting a value.
 enum FittedTable {
-  /// A narrower column of text is hard to read.
+  /// The minimum width of a wrapped column; narrower text is hard to read.
   private static let narrowestText: Int = 24
 
   /// Returns the table, whose first row is the heading.

@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Breaks lines between words.
+/// Word-wraps text.
 ///
-/// Text for an unknown width (`columns` is nil) stays as it is.
+/// Text is not wrapped if the width is unknown (`columns` is nil).
 enum LineBreaks {
-  /// The commands that remedies name without backticks.
+  /// The commands that appear in remedies without backticks.
   private static let binaries: Set<String> = [
     "kubewright", "kubectl", "journalctl", "systemctl", "ssh-keygen", "ssh-keyscan", "aws", "sudo",
     "chmod",
@@ -51,9 +51,10 @@ enum LineBreaks {
     }
   }
 
-  /// Breaks one line, and indents the rest by `indent`, or else by two more than its start.
+  /// Wraps one line, and indents continuation lines by `indent`, or else by two more than the
+  /// first.
   ///
-  /// A word or a command stays whole even if it is too long, so that it can be copied.
+  /// A word or command is never split, even if it is too long, so that it can be copied.
   static func hanging(_ line: String, columns: Int?, indent: Int? = nil) -> String {
     guard let columns, line.count > columns else { return line }
     let margin: String = String(repeating: " ", count: indent ?? Self.indent(of: line) + 2)
@@ -97,7 +98,7 @@ enum LineBreaks {
     return parts
   }
 
-  /// Returns the parts that must stay whole, each with the spaces before it.
+  /// Splits a line into unbreakable parts, each with its leading spaces.
   private static func words(of line: String) -> [String] {
     var words: [String] = []
     var word: String = ""

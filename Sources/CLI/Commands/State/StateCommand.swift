@@ -18,7 +18,7 @@ private struct ShareCommand: ConsoleCommand {
     commandName: "share",
     abstract:
       "Keep the state directory on the control-plane hosts too, encrypted with a passphrase.",
-    discussion: "Later commands store their changes there by themselves."
+    discussion: "Later commands store their changes there automatically."
   )
 
   @OptionGroup var arguments: SpecArguments

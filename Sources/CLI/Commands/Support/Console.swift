@@ -60,10 +60,10 @@ actor Console {
     }
   }
 
-  /// Shows that the run is alive, until the task is cancelled.
+  /// Shows periodic progress until the task is cancelled.
   ///
-  /// On a terminal, the clock of the status line keeps moving. A log gets a line after each long
-  /// silence.
+  /// On a terminal, the status line's clock keeps ticking. Without a terminal, a line is logged
+  /// after each long silence.
   func breakSilence() async {
     while (try? await Task.sleep(for: .seconds(1))) != nil {
       if let line = statusLine, !Prompt.isAsking {
@@ -97,7 +97,7 @@ actor Console {
     write(text.hasSuffix("\n") ? text : text + "\n", to: STDERR_FILENO)
   }
 
-  /// Writes a result to standard output; `replacing`: in place of the terminal's content.
+  /// Writes a result to standard output; with `replacing`, it clears the terminal first.
   func out(_ text: String, replacing: Bool = false, isGood: Bool? = nil) {
     endStatus()
     activity = nil
@@ -106,7 +106,7 @@ actor Console {
     write(text.hasSuffix("\n") ? text : text + "\n", to: STDOUT_FILENO, isGood: isGood)
   }
 
-  /// Writes a result that is made of sentences, whose lines may break.
+  /// Writes a prose result, which may be word-wrapped.
   func out(message: String) {
     out(LineBreaks.message(message, columns: Terminal.outputColumns))
   }
@@ -132,7 +132,7 @@ actor Console {
     show(plan: PlanText.proposal(plan, isVerbose: isVerbose))
   }
 
-  /// Removes the status line, and writes a last permanent one.
+  /// Removes the status line, and writes a final permanent line.
   func finish(_ last: String? = nil, isGood: Bool? = nil) {
     endStatus()
     activity = nil
@@ -151,7 +151,7 @@ actor Console {
     )
   }
 
-  /// Asks the user to confirm; `flag` is the option that does so without a question.
+  /// Asks the user to confirm; `flag` is the option that skips the prompt.
   /// - Throws: `Failure` if standard input is not a terminal.
   func confirm(_ question: String, flag: String) throws -> Bool {
     guard isatty(STDIN_FILENO) == 1 else {

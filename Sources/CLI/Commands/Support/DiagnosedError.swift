@@ -42,7 +42,7 @@ struct DiagnosedError: Error {
     return hasRemedy ? nothing : "\(nothing)\n  \(logs)"
   }
 
-  /// The error in a few words, without the logs that it quotes.
+  /// A short summary of the error, without the logs that it quotes.
   var cause: String? {
     if error is ChecksFailed { return "the cluster did not pass its checks" }
     if let incomplete = error as? Incomplete {

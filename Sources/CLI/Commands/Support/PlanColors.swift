@@ -4,7 +4,7 @@ import Values
 
 /// Terraform's colors for a plan: green for additions, red for removals, yellow for the rest.
 enum PlanColors {
-  /// The codes of ECMA-48, by sign.
+  /// The ECMA-48 color code for each change symbol.
   private static let codes: [Character: Int] = [
     "+": 32, ">": 32, "-": 31, "~": 33, "!": 33, "^": 33,
   ]
@@ -16,7 +16,8 @@ enum PlanColors {
     environment["NO_COLOR", default: ""].isEmpty && environment["TERM"] != "dumb"
   }
 
-  /// Returns the text of a plan with colors, and without any control characters of its own.
+  /// Returns the text of a plan with colors, and with no control characters other than the color
+  /// codes.
   static func paint(_ plan: String, columns: Int? = nil) -> String {
     LineBreaks.plan(TerminalText.escape(plan, keepingLines: true), columns: columns)
       .map { (line: String) -> String in
@@ -35,7 +36,7 @@ enum PlanColors {
       }.joined(separator: "\n")
   }
 
-  /// Returns a result in green or red, and without any control characters of its own.
+  /// Returns a result in green or red, with no control characters other than the color codes.
   static func paint(_ result: String, isGood: Bool) -> String {
     TerminalText.escape(result, keepingLines: true)
       .split(separator: "\n", omittingEmptySubsequences: false)

@@ -4,14 +4,14 @@ import Platform
 import Synchronization
 import Values
 
-/// Questions on the terminal, which Ctrl-C ends.
+/// Terminal prompts that Ctrl-C can cancel.
 enum Prompt {
   private static let openQuestions = Mutex<Int>(0)
 
-  /// Whether the terminal shows a question for a password, which the status line must not erase.
+  /// Whether the terminal shows a password prompt, which the status line must not erase.
   static var isAsking: Bool { openQuestions.withLock { $0 > 0 } }
 
-  /// Asks for a password, which the terminal does not show; returns nil without a terminal.
+  /// Prompts for a password with echo off; returns nil without a terminal.
   /// - Throws: `CancellationError` after Ctrl-C.
   static func secret(_ question: String) throws -> Sensitive? {
     var before = termios()

@@ -70,7 +70,7 @@ struct SpecOptions: ParsableArguments {
   ///
   /// `showsWarnings`: whether to print warnings too. Only commands that check or apply the spec do.
   ///
-  /// With `allowsMissing`, a spec whose file of hosts is absent comes back without hosts.
+  /// With `allowsMissing`, a spec whose hosts file is missing is returned without hosts.
   ///
   /// - Throws: `ExitCode(2)` if there are errors.
   func read(_ console: Console, showsWarnings: Bool = false, allowsMissing: Bool = false)
@@ -79,7 +79,7 @@ struct SpecOptions: ParsableArguments {
     try await load(console, showsWarnings: showsWarnings, allowsMissing: allowsMissing).spec
   }
 
-  /// Like `read`, and also returns the spec as one text.
+  /// Like `read`, but also returns the merged text of the spec.
   func load(_ console: Console, showsWarnings: Bool, allowsMissing: Bool) async throws
     -> SpecSource.Loaded
   {
@@ -107,7 +107,7 @@ struct SpecOptions: ParsableArguments {
   /// With `needsRelease`, it chooses a Kubernetes release if the spec names none. With
   /// `showsWarnings`, it prints warnings about the spec. With `diagnoses`, errors are followed by a
   /// diagnosis of the cluster, which does not suggest running `up` if `isUp` is set. With
-  /// `onlyReads`, it falls back to the last applied spec if the file of hosts cannot be decrypted.
+  /// `onlyReads`, it falls back to the last applied spec if the hosts file cannot be decrypted.
   func session<Result: Sendable>(
     _ console: Console,
     needsRelease: Bool = true,
@@ -271,7 +271,7 @@ private func ownBinary() -> String? {
   try? FileManager.default.destinationOfSymbolicLink(atPath: "/proc/self/exe")
 }
 
-/// The option that replaces the facts of hosts that cannot be contacted.
+/// The option that supplies facts for hosts that cannot be contacted.
 struct FactsOption: ParsableArguments {
   @Option(
     help: ArgumentHelp(

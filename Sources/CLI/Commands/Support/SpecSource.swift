@@ -12,7 +12,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Reads a spec from its file, with its bases and its file of hosts.
+/// Reads a spec from its file, with its base specs and its hosts file.
 struct SpecSource {
   /// A spec with absolute paths, and its self-contained text with base specs and hosts merged in.
   typealias Loaded = (spec: ClusterSpec, text: String)
@@ -55,7 +55,7 @@ struct SpecSource {
     }
   }
 
-  /// Returns the spec without any host, if its file of hosts is absent or encrypted.
+  /// Returns the spec without any host, if its hosts file is missing or encrypted.
   func withoutHosts(_ text: String, _ console: Console) async -> Loaded? {
     let result: SpecResult = parse(text)
     guard let pending = result.pending else { return nil }
@@ -64,7 +64,7 @@ struct SpecSource {
     guard isEncrypted || access(file, F_OK) != 0 && errno == ENOENT else { return nil }
     let why: String = isEncrypted ? "is encrypted" : "does not exist"
     await console.say(
-      "warning: the hosts and the rules between keys are not checked: \(file) \(why)"
+      "warning: the hosts and the cross-field rules are not checked: \(file) \(why)"
     )
     let spec: ClusterSpec = pending.partial.resolvingPaths(besideSpec: absolutePath, home: home)
     return (spec, result.resolvedText ?? text)
@@ -100,7 +100,7 @@ struct SpecSource {
 
   /// Reads a spec that was valid when it was applied; the rules may be stricter now.
   ///
-  /// `kept` returns the file to use in place of one that the spec names.
+  /// `kept` returns the replacement for a file that the spec refers to.
   func read(agreed text: String, _ console: Console, kept: (String) -> String?) async throws
     -> ClusterSpec
   {
@@ -110,7 +110,7 @@ struct SpecSource {
     return spec.resolvingPaths { kept($0) ?? resolved($0) }
   }
 
-  /// Returns the spec that was applied last, if `text` has an encrypted file of hosts.
+  /// Returns the spec that was applied last, if `text` refers to an encrypted hosts file.
   func agreedText(insteadOf text: String) throws -> String? {
     guard let pending = parse(text).pending, SpecFile.isEncrypted(at: resolved(pending.hostsFile))
     else { return nil }

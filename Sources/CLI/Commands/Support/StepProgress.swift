@@ -20,7 +20,7 @@ struct StepProgress: Sendable {
 
   mutating func begin(_ activity: String, on host: String) { running[host] = activity }
 
-  /// Counts the step that `host` has begun, if there is one.
+  /// Marks the step that `host` is running as done, if there is one.
   mutating func end(on host: String) {
     if running.removeValue(forKey: host) != nil { done += 1 }
   }

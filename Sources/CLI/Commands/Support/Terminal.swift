@@ -6,7 +6,7 @@ import Values
 
 /// Standard output and standard error.
 enum Terminal {
-  /// Writes all of `text`, also if another process has made the descriptor non-blocking.
+  /// Writes all of `text`, even if another process has made the descriptor non-blocking.
   /// - Throws: `Errno`.
   static func write(_ text: String, to descriptor: Int32) throws {
     var rest = Array(text.utf8)[...]
@@ -21,13 +21,13 @@ enum Terminal {
     }
   }
 
-  /// The width of the terminal at this moment; 80 if it does not say.
+  /// The current terminal width; 80 if it is unknown.
   static func columns(of descriptor: Int32) -> Int { knownColumns(of: descriptor) ?? 80 }
 
   static var outputColumns: Int? { knownColumns(of: STDOUT_FILENO) }
   static var errorColumns: Int? { knownColumns(of: STDERR_FILENO) }
 
-  /// The width at this moment; nil for a file, a pipe, or a terminal that does not say.
+  /// The current width; nil for a file, a pipe, or a terminal that does not report its width.
   static func knownColumns(of descriptor: Int32) -> Int? {
     var size = winsize()
     let isKnown = ioctl(descriptor, UInt(TIOCGWINSZ), &size) == 0 && size.ws_col > 0

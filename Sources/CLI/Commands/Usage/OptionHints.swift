@@ -4,7 +4,7 @@ import Values
 
 /// Corrects the parser's hints, which propose any option within three edits: `--yes` for `--host`.
 enum OptionHints {
-  /// Flags that skip a question or a check, or delete more.
+  /// Flags that skip a confirmation prompt or a check, or delete more.
   private static let risky: Set<String> = [
     "yes", "forget", "undo", "all", "no-verify", "lose-disk", "lost-passphrase",
   ]

@@ -8,7 +8,7 @@ struct UnknownCommand: CustomStringConvertible {
   private let name: String
   private let parent: CommandPath
 
-  /// Commands of other tools, with the command that does the same here.
+  /// Commands of other tools, mapped to the equivalent Kubewright command.
   private static let synonyms: [String: String] = [
     "apply": "up", "create": "up", "deploy": "up", "install": "up", "join": "up", "start": "up",
     "delete": "reset", "destroy": "reset", "down": "reset", "remove": "reset", "uninstall": "reset",

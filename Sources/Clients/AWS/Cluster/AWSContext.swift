@@ -12,7 +12,7 @@ package struct AWSContext: Sendable {
     package var profile: String?
     package var metadata: InstanceMetadata.Options = .init()
     package var retry: RetryPolicy
-    /// The Unix socket that gets all requests, whatever their endpoint is; nil for the network.
+    /// The Unix socket that receives all requests, regardless of endpoint; nil to use the network.
     package var socket: String?
 
     package init(region: String? = nil, profile: String? = nil, retry: RetryPolicy = .init()) {

@@ -111,7 +111,7 @@ struct ClusterSearch {
     }
   }
 
-  /// Returns the cluster in the instance's tag `kubernetes.io/cluster/NAME`.
+  /// Returns the cluster named by the instance's tag `kubernetes.io/cluster/NAME`.
   private func clusterOfTag(
     _ region: Region,
     _ instance: InstanceFacts?

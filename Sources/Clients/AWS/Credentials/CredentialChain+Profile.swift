@@ -33,7 +33,7 @@ extension CredentialChain {
       guard let words = CommandLineWords.split(command), !words.isEmpty else {
         throw Failure(
           .invalidInput,
-          "the credential_process of \(origin) is empty or has an open quote"
+          "the credential_process of \(origin) is empty or has an unclosed quote"
         )
       }
       return try await output(of: words, origin: "\(origin) (credential_process)")

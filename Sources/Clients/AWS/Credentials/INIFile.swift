@@ -10,7 +10,7 @@ struct INIFile: Sendable, Equatable {
   struct Section: Sendable, Equatable {
     /// The text between the brackets.
     let name: String
-    /// The values by their lower-case keys; a comment after a value is a part of it.
+    /// The values by their lower-case keys; a comment after a value is kept as part of the value.
     var values: [String: String] = [:]
     /// The indented settings below each key without a value.
     var groups: [String: [String: String]] = [:]

@@ -93,7 +93,7 @@ package struct SharedConfiguration: Sendable, Equatable {
     "use_fips_endpoint": "AWS_USE_FIPS_ENDPOINT",
   ]
 
-  /// Returns the environment, completed by settings of the chosen profile.
+  /// Returns the environment, with unset variables filled in from the chosen profile.
   package func settings(over environment: [String: String]) -> [String: String] {
     let keys = profiles[profile] ?? [:]
     var merged = environment

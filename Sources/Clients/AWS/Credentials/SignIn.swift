@@ -2,7 +2,8 @@
 
 import Values
 
-/// A profile that needs a browser or a one-time code, so that the AWS CLI must get its credentials.
+/// A profile that needs a browser or a one-time code, so that only the AWS CLI can get its
+/// credentials.
 ///
 /// The CLI caches and refreshes these sessions, and asks for a code on the terminal itself.
 struct SignIn: Error {

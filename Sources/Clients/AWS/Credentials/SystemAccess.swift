@@ -37,7 +37,7 @@ package struct SystemAccess: Sendable {
     environment[name].flatMap { $0.isEmpty ? nil : $0 }
   }
 
-  /// Returns whether a variable is `true` in any case, as the SDKs read it.
+  /// Returns whether a variable is `true` (case-insensitive), as the SDKs read it.
   func isOn(_ name: String) -> Bool { environment[name]?.lowercased() == "true" }
 }
 

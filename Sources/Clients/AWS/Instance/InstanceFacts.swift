@@ -76,7 +76,7 @@ package struct InstanceFacts: Sendable, Equatable {
     return try? JSONDecoder().decode(IdentityDocument.self, from: Data(bytes))
   }
 
-  /// Checks the form of the address, because it becomes part of a path.
+  /// Validates the MAC address, because it becomes part of a path.
   private static func isMAC(_ text: String) -> Bool {
     let parts = text.split(separator: ":", omittingEmptySubsequences: false)
     return parts.count == 6 && parts.allSatisfy { $0.count == 2 && $0.allSatisfy(\.isHexDigit) }

@@ -10,7 +10,7 @@ import Foundation
 #endif
 
 extension InstanceIdentity {
-  /// Asks an instance's metadata which instance it is.
+  /// Reads the instance's identity from instance metadata.
   /// - Throws: `Failure` if the service does not answer, or lacks something that a node needs.
   package init(_ metadata: InstanceMetadata) async throws {
     let found = try await InstanceFacts(metadata)

@@ -5,8 +5,8 @@ import Values
 /// A client for the instance metadata service (IMDS): version 2 with tokens, and version 1 if
 /// allowed.
 ///
-/// The service can be late on a machine that has just started, so the first request waits for it.
-/// If it does not answer in time, all later requests fail at once.
+/// The service may not be up yet on a machine that has just booted, so the first request waits for
+/// it. If it does not answer in time, all later requests fail at once.
 package actor InstanceMetadata {
   /// The options of the client.
   package struct Options: Sendable, Equatable {

@@ -2,7 +2,7 @@
 
 import Values
 
-/// The maximum number of pods on a node where each has an address of the VPC, with an explanation.
+/// The maximum number of pods on a node where each pod has a VPC address, with an explanation.
 ///
 /// Source: awslabs/amazon-eks-ami, max-pods-calculator.sh and
 /// nodeadm/internal/kubelet/eni_max_pods.go.

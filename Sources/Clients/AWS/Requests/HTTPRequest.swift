@@ -67,7 +67,7 @@ package struct HTTPResponse: Sendable, Equatable {
 
   package var text: String { String(decoding: body, as: UTF8.self) }
 
-  /// Returns the first header with this name, in any case.
+  /// Returns the first header with this name, ignoring case.
   package func header(_ name: String) -> String? {
     headers.first { $0.name.lowercased() == name.lowercased() }?.value
   }
@@ -78,7 +78,7 @@ package enum ExchangeError: Error, Sendable, Equatable, CustomStringConvertible 
   /// No connection, or no complete response, in time.
   case timeout
   case refused
-  /// The name has no address (`isDefinite`), or no name server answered.
+  /// The name does not resolve (`isDefinite`), or no name server answered.
   case unresolved(String, isDefinite: Bool)
   /// The response is longer than the given limit in bytes.
   case tooLarge(Int)

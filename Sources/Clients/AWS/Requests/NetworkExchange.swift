@@ -30,7 +30,7 @@ struct NetworkExchange: Exchange {
     )
   }
 
-  /// Finds the certificate authorities that `AWS_CA_BUNDLE`, `SSL_CERT_FILE` or this machine names.
+  /// Loads the CA certificates from `AWS_CA_BUNDLE`, `SSL_CERT_FILE` or the system trust store.
   static func trust(environment: [String: String]) -> Trust {
     Trust { () throws(Failure) in
       try Authorities.find(variables: ["AWS_CA_BUNDLE", "SSL_CERT_FILE"], environment: environment)
@@ -172,7 +172,7 @@ extension Duration {
   }
 }
 
-/// Asks the system's resolver why a name has no address, which the HTTP client does not report.
+/// Asks the system's resolver why a name does not resolve, which the HTTP client does not report.
 enum NameLookup {
   /// Returns whether `host` certainly has no address: false if no name server answered, or if the
   /// name has an address by now.

@@ -1,30 +1,30 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// How often a request is retried, and how long to wait in between.
+/// How many times a request is retried, and the backoff between attempts.
 ///
-/// Waits have full jitter: each is a random part of a limit that doubles. Nodes that start together
-/// do not retry together.
+/// Backoff is exponential with full jitter, so nodes that start together do not retry together.
 package struct RetryPolicy: Sendable, Equatable {
   /// The maximum number of attempts, including the first.
   package var attempts = 20
-  /// The maximum of the first wait; it doubles for each later one.
+  /// The cap on the first backoff; it doubles with each retry.
   package var base = Duration.milliseconds(500)
-  /// The maximum of any wait.
+  /// The cap on any backoff.
   package var cap = Duration.seconds(10)
-  /// The time after the first attempt by which all waits must end.
+  /// The deadline for all backoffs, measured from the first attempt.
   package var totalTimeout = Duration.seconds(120)
-  /// The time limit of one attempt.
+  /// The timeout of one attempt.
   package var timeout = Duration.seconds(20)
 
-  /// Attempts for a name that DNS does not know; a new name may not have reached all servers yet.
+  /// The number of attempts for a name that does not resolve; a new DNS record may still be
+  /// propagating.
   static let lookups = 3
 
-  /// Returns the maximum wait after this attempt, counted from 1.
+  /// Returns the maximum backoff after this attempt, counted from 1.
   package func bound(after attempt: Int) -> Duration {
     min(cap, base * (1 << min(attempt - 1, 20)))
   }
 
-  /// Returns the wait after this attempt, counted from 1, or nil to give up.
+  /// Returns the backoff after this attempt, counted from 1, or nil to give up.
   ///
   /// `asked` is the server's Retry-After, which is honored up to `cap`.
   func wait(

@@ -26,7 +26,7 @@ package enum Service: String, Sendable, CaseIterable {
     return ownEndpoint(in: region, environment)
   }
 
-  /// Returns the service's endpoint in a region, whatever URL the environment sets.
+  /// Returns the service's standard endpoint in a region, ignoring endpoint URL overrides.
   func ownEndpoint(in region: Region, _ environment: [String: String]) -> Endpoint {
     func isOn(_ name: String) -> Bool { environment[name]?.lowercased() == "true" }
     return Endpoint(
@@ -52,7 +52,7 @@ package enum Service: String, Sendable, CaseIterable {
   }
 }
 
-/// The name of an AWS region; its form is checked, because it becomes part of host names.
+/// The name of an AWS region; it is validated, because it becomes part of host names.
 package struct Region: Sendable, Hashable, CustomStringConvertible {
   package let name: String
 

@@ -150,8 +150,8 @@ package struct ServiceClient: Sendable {
     }
   }
 
-  /// Sends a request of AWS's query protocol, which EC2 and STS have: a POST whose form names the
-  /// action.
+  /// Sends a request in the AWS query protocol, which EC2 and STS use: a form-encoded POST that
+  /// names the action.
   func query(_ action: String, _ parameters: [HTTPRequest.Field]) async throws -> XMLElement {
     let version = service == .ec2 ? "2016-11-15" : "2011-06-15"
     let form = [.init("Action", action), .init("Version", version)] + parameters

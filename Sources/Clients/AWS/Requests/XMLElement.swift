@@ -2,22 +2,22 @@
 
 import Values
 
-/// An element of the XML that EC2 and STS answer.
+/// An element of an XML response from EC2 or STS.
 struct XMLElement: Sendable, Equatable {
   let name: String
-  /// The text between its tags, without that of other elements.
+  /// The element's own text, without the text of its children.
   fileprivate(set) var text = ""
   fileprivate(set) var elements: [XMLElement] = []
 
   /// The first element with this name.
   subscript(_ name: String) -> XMLElement? { elements.first { $0.name == name } }
 
-  /// Returns the elements of a list of EC2, which repeats `<item>`.
+  /// Returns the `<item>` children of an EC2 list.
   func items(of list: String) -> [XMLElement] {
     self[list]?.elements.filter { $0.name == "item" } ?? []
   }
 
-  /// Returns an element that must be there.
+  /// Returns a required child element.
   /// - Throws: `Failure` (`step`).
   func element(_ name: String) throws -> XMLElement {
     guard let element = self[name] else {
@@ -26,7 +26,7 @@ struct XMLElement: Sendable, Equatable {
     return element
   }
 
-  /// Returns the text of an element that must be there.
+  /// Returns the text of a required child element.
   /// - Throws: `Failure` (`step`).
   func text(of name: String) throws -> String { try element(name).text }
 
@@ -56,7 +56,7 @@ struct XMLElement: Sendable, Equatable {
 
 /// A reader of the XML that AWS sends: elements, text, and the five entities.
 ///
-/// It refuses document types, which can declare entities that expand without limit.
+/// It rejects DOCTYPE declarations, which can declare entities that expand without limit.
 private struct XMLReader {
   let bytes: [UInt8]
   private var position = 0
@@ -79,11 +79,11 @@ private struct XMLReader {
     guard skip("<") else { throw malformed("there is no element") }
     let root = try element(depth: 1)
     skipSpace()
-    guard position == bytes.count else { throw malformed("there is more after the last element") }
+    guard position == bytes.count else { throw malformed("there is data after the root element") }
     return root
   }
 
-  /// Reads an element whose `<` was read.
+  /// Parses an element after its opening `<` has been consumed.
   private mutating func element(depth: Int) throws -> XMLElement {
     guard depth <= Self.deepest else { throw malformed("elements are nested too deeply") }
     var element = XMLElement(name: try name())
@@ -91,12 +91,12 @@ private struct XMLReader {
     while true {
       element.text += try text()
       if skip("</") {
-        guard try name() == element.name else { throw malformed("<\(element.name)> does not end") }
+        guard try name() == element.name else { throw malformed("<\(element.name)> is not closed") }
         skipSpace()
-        guard skip(">") else { throw malformed("<\(element.name)> does not end") }
+        guard skip(">") else { throw malformed("<\(element.name)> is not closed") }
         return element
       }
-      guard skip("<") else { throw malformed("<\(element.name)> does not end") }
+      guard skip("<") else { throw malformed("<\(element.name)> is not closed") }
       element.elements.append(try self.element(depth: depth + 1))
     }
   }
@@ -118,7 +118,7 @@ private struct XMLReader {
     }
   }
 
-  /// Skips the rest of a tag; returns whether its element ends there.
+  /// Skips the rest of a tag, and returns whether the tag is self-closing.
   private mutating func isEmptyAfterAttributes() throws -> Bool {
     while position < bytes.count {
       if skip("/>") { return true }
@@ -131,7 +131,7 @@ private struct XMLReader {
       default: break
       }
     }
-    throw malformed("a tag does not end")
+    throw malformed("a tag is not closed")
   }
 
   private mutating func text() throws -> String {

@@ -94,7 +94,7 @@ extension EC2.Instance {
 }
 
 extension InstanceType {
-  /// Returns nil for a type without a network.
+  /// Returns nil for an instance type without network information.
   fileprivate init?(_ answer: XMLElement) throws {
     guard let network = answer["networkInfo"],
       let addresses = network.number("ipv4AddressesPerInterface"),

@@ -16,7 +16,7 @@ import Foundation
 package struct EKSToken: Sendable, Equatable {
   /// `k8s-aws-v1.` and the URL, in base64url without padding.
   package let token: Sensitive
-  /// When a client should get the next token: after 14 minutes; the server accepts this one for 15.
+  /// When a client should get a new token: after 14 minutes; the server accepts a token for 15.
   package let expiration: Timestamp
 
   /// - Parameters:

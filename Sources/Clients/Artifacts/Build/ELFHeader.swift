@@ -32,7 +32,7 @@ struct ELFHeader: Sendable, Equatable {
     isStatic = !Self.mayNameLinker(bytes, is64Bit: is64Bit)
   }
 
-  /// Whether one of the program headers is PT_INTERP, or not all of them were read.
+  /// Whether one of the program headers is PT_INTERP, or the headers were only partly read.
   private static func mayNameLinker(_ bytes: [UInt8], is64Bit: Bool) -> Bool {
     guard bytes.count >= (is64Bit ? 64 : 52) else { return true }
     func number(_ offset: Int, _ length: Int) -> Int {
@@ -44,7 +44,7 @@ struct ELFHeader: Sendable, Equatable {
     guard (0...bytes.count).contains(table), size * count <= bytes.count - table else {
       return true
     }
-    // The type of a header, which is read below, has four bytes.
+    // The header's type field, which is read below, is four bytes long.
     guard count == 0 || size >= 4 else { return true }
     return (0..<count).contains { number(table + $0 * size, 4) == 3 }
   }

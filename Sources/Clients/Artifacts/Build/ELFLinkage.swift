@@ -39,7 +39,7 @@ extension ELFHeader {
 private struct Reader {
   let file: FileDescriptor
 
-  /// Far above the number of headers, libraries and versions in a real binary.
+  /// A limit far above the number of headers, libraries and versions in a real binary.
   private static let longestTable = 256
   private static let interpreterType = 3
   private static let versionNeedsType = 0x6fff_fffe
@@ -71,7 +71,8 @@ private struct Reader {
     return (0..<min(count, Self.longestTable)).map { start + $0 * size }
   }
 
-  /// Returns the offsets of linked entries, which have the distance to the next one at byte 12.
+  /// Returns the offsets of a linked list's entries; byte 12 of each holds the distance to the
+  /// next.
   private func chain(from start: Int) -> [Int] {
     let entries = sequence(first: start) { entry in
       let distance = number(at: entry + 12, size: 4)

@@ -2,12 +2,12 @@
 
 import Values
 
-/// Runs Go without network access, and without C unless the source needs it.
+/// Runs Go without network access, and without cgo unless the source needs it.
 struct GoToolchain: Sendable {
   /// Go's build cache, `go-build` in Kubewright's cache, which lets an interrupted build resume.
   let buildCache: String
 
-  /// Builds the source in `directory` without C, and returns the binary.
+  /// Builds the source in `directory` without cgo, and returns the binary.
   /// - Throws: `Failure(.artifact)` with the compiler's errors.
   func build(_ directory: String, for architecture: Architecture) async throws -> [UInt8] {
     let binary = "\(directory)/program"

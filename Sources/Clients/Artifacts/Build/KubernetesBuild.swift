@@ -22,9 +22,9 @@ struct KubernetesBuild: Sendable {
   let go: GoToolchain
   let progress: ArtifactEventSink
 
-  /// The disk space of a first build: object files of one architecture, and the binaries.
+  /// The disk space that a first build needs: one architecture's object files, and the binaries.
   private static let neededBytes = 6 << 30
-  /// The disk space of later builds, which find most object files in Go's cache.
+  /// The disk space that later builds need, when most object files are already in Go's cache.
   private static let neededBytesWarm = 2 << 30
 
   private static let targetPrefix = "programs-"

@@ -3,7 +3,7 @@
 import Platform
 import Values
 
-/// A source tree of Kubernetes, and how Go builds it.
+/// A Kubernetes source tree, and how Go builds it.
 struct SourceTree: Sendable {
   let directory: String
   /// A GOPATH that has the tree, or a symlink to it, at `src/k8s.io/kubernetes`.

@@ -11,7 +11,7 @@ package struct ArtifactCheck: Sendable {
   private let download: Download
   private let outages = UnreachableSites()
 
-  /// How many requests run at once.
+  /// The maximum number of concurrent requests.
   private static let width = 4
 
   package init(_ store: ArtifactStore) {
@@ -98,8 +98,8 @@ package struct ArtifactCheck: Sendable {
 
   /// Checks images, which are named by tag or by digest.
   ///
-  /// `endpoints` returns the places to try for a registry, in order. Texts that are not the name of
-  /// an image are left out.
+  /// `endpoints` returns the places to try for a registry, in order. Invalid image references are
+  /// skipped.
   package func images(
     _ names: [String],
     for architectures: [Architecture],
@@ -149,7 +149,7 @@ package struct ArtifactCheck: Sendable {
     }
   }
 
-  /// Downloads `url`, returns the answer of `body` for the file's path, and removes the file.
+  /// Downloads `url`, returns the result of `body` for the file's path, and removes the file.
   private func downloading(
     _ url: String,
     _ body: (String) throws -> SourceResponse

@@ -44,12 +44,12 @@ struct SourceResponse: Sendable, Equatable {
     self.detail = detail
   }
 
-  /// Creates the finding for a request that failed.
+  /// Creates the response for a failed request.
   init(failed outcome: Download.Outcome, at location: String) {
     self.init(outcome == .absent ? .missing : .unknown, at: location, outcome.reason)
   }
 
-  /// Creates the finding for something that exists with `digest`.
+  /// Creates the response for an artifact that exists with `digest`.
   init(digest: String, pinned: Digest?, at location: String) {
     if let pinned, pinned.hex != digest {
       self.init(.differs, at: location, "its digest is \(digest), but Kubewright expects \(pinned)")
@@ -60,7 +60,7 @@ struct SourceResponse: Sendable, Equatable {
 
   var exists: Bool { state == .found || state == .differs }
 
-  /// Returns the deciding answer among the answers of sources that are tried in order.
+  /// Returns the response that decides the result, given the responses of sources in lookup order.
   ///
   /// An artifact is missing only if every source says so.
   static func decisive(_ findings: [Self]) -> Self? {

@@ -36,7 +36,7 @@ extension DownloadSite {
   }
 }
 
-/// The name of an image, in the parts that a registry's API needs.
+/// An image reference, split into the parts that the registry API needs.
 struct ImageName: Sendable, Equatable {
   /// The name as it was written.
   let text: String

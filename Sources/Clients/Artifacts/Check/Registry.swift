@@ -33,7 +33,7 @@ package struct RegistryEndpoint: Sendable, Equatable {
     self.login = login
   }
 
-  /// Returns the URL below which the API has the manifests and blobs of `repository`.
+  /// Returns the base URL of the manifests and blobs of `repository`.
   func url(of repository: String) -> String {
     let server = host == "docker.io" ? "registry-1.docker.io" : host
     let prefix = path.isEmpty ? "" : "\(path)/"
@@ -74,7 +74,7 @@ struct Registry: Sendable {
       "docker.distribution.manifest.v2",
     ].map { "application/vnd.\($0)+json" }.joined(separator: ", ")
 
-  /// An index of images, or the manifest of one.
+  /// An image index, or a single image's manifest.
   private struct Manifest: Decodable {
     struct Entry: Decodable {
       var digest: String
@@ -104,7 +104,7 @@ struct Registry: Sendable {
     {
       platforms = [try Self.decode(Platform.self, await get("\(base)/blobs/sha256:\(digest)"))]
     } else {
-      throw Rejection(outcome: .broken("the registry's answer is not a manifest"))
+      throw Rejection(outcome: .broken("the registry's response is not a manifest"))
     }
     return Image(
       digest: Digest(of: text),
@@ -121,7 +121,7 @@ struct Registry: Sendable {
     return try Self.decode(TagList.self, text).tags
   }
 
-  /// Returns the body at `url`, and logs in if the registry demands it.
+  /// Returns the body at `url`, and authenticates if the registry requires it.
   private func get(_ url: String) async throws -> String {
     var (outcome, transfer) = try await download.answer(url, headers: [Self.accept])
     if let denial = transfer, denial.status == 401,
@@ -173,7 +173,7 @@ struct Registry: Sendable {
 
   private static func decode<Value: Decodable>(_ type: Value.Type, _ text: String) throws -> Value {
     guard let value = try? JSONDecoder().decode(type, from: Data(text.utf8)) else {
-      throw Rejection(outcome: .broken("the answer is not that of a registry"))
+      throw Rejection(outcome: .broken("the response is not from a registry"))
     }
     return value
   }

@@ -6,7 +6,7 @@ import Values
 enum BusyboxImage {
   static let reference = "kubewright.local/busybox:1"
 
-  /// The commands of busybox that get a link in `bin`.
+  /// The busybox applets that get a symlink in `bin`.
   private static let commands = [
     "[", "ash", "awk", "base64", "basename", "cat", "chmod", "chown", "cp", "cut", "date", "dd",
     "df", "dirname", "du", "echo", "env", "expr", "false", "find", "free", "grep", "gunzip", "gzip",

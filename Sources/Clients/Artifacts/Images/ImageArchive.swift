@@ -8,7 +8,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// An image of one layer in the format of `docker save`, which docker, containerd, CRI-O and skopeo
+/// A single-layer image in the format of `docker save`, which docker, containerd, CRI-O and skopeo
 /// read.
 ///
 /// Source: the Docker Image Specification v1.2, "Combined Image JSON + Filesystem Changeset

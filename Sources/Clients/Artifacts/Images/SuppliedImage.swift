@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// An archive of images in one of the user's directories.
+/// An image archive in one of the user's directories.
 package struct SuppliedImage: Sendable, Equatable, Codable {
   /// The archive's absolute path.
   package var path: String

@@ -12,7 +12,7 @@ struct TarReader {
   }
 
   private static let blockSize = 512
-  /// Far above what image archives have: a few files for each layer.
+  /// A limit far above the file count of real image archives, which have a few files per layer.
   private static let mostFiles = 100_000
 
   /// Returns the files `names` from the archive at `path`, each with at most `limit` bytes.

@@ -12,7 +12,7 @@ struct ArtifactDownloader: Sendable {
   let work: String
   let progress: ArtifactEventSink
 
-  /// How many files are fetched at once.
+  /// The maximum number of concurrent downloads.
   private static let width = 4
 
   /// Fetches `names`, and returns the reasons for those that cannot be fetched.
@@ -86,7 +86,7 @@ struct ArtifactDownloader: Sendable {
     }
   }
 
-  /// Puts the only member of an archive at `target`, or returns why the site does not have it.
+  /// Extracts the only member of an archive to `target`, or returns why the site does not have it.
   func fetchBinary(of release: DownloadSite.Release, to target: String) async throws -> String? {
     switch try await verified(release) {
     case .missing(_, let reason): return reason

@@ -103,8 +103,9 @@ extension Download {
     }
   }
 
-  /// Returns the checksum that verifies `release`: its pin, or else the site's.
-  /// - Throws: `Failure(.artifact)` if the site announces a file that differs from the pin.
+  /// Returns the checksum that verifies `release`: its pinned digest, or else the site's.
+  /// - Throws: `Failure(.artifact)` if the site publishes a checksum that differs from the pinned
+  ///   digest.
   func requirement(of release: DownloadSite.Release) async throws -> Expectation {
     let found: Expectation = try await expectation(of: release)
     guard let pin = release.pin, case .published = found else { return found }
@@ -114,7 +115,7 @@ extension Download {
     return .pinned(Checksum(pin.digest))
   }
 
-  /// Returns the site's checksum of `release`, or else its pin.
+  /// Returns the site's checksum of `release`, or else its pinned digest.
   ///
   /// Falls back to the next checksum only if the site reports that the previous one does not exist.
   func expectation(of release: DownloadSite.Release) async throws -> Expectation {

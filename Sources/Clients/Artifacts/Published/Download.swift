@@ -32,9 +32,9 @@ struct Download: Sendable {
     }
   }
 
-  /// The directory for partial files, with which later runs continue.
+  /// The directory for partial downloads, which later runs resume.
   var directory: String
-  /// The pause before each further attempt.
+  /// The delay before each retry.
   var pauses: [Duration] = [.seconds(1), .seconds(3), .seconds(8)]
   /// Changes to the environment that curl inherits.
   var variables: [String: String?] = [:]
@@ -54,7 +54,7 @@ struct Download: Sendable {
   private static let distrustCodes: [Int32: TrustError] = [
     60: .unsigned, 77: .unreadableAuthorities,
   ]
-  /// curl's exit code if the answer is larger than `--max-filesize`.
+  /// curl's exit code if the response is larger than `--max-filesize`.
   private static let tooLarge: Int32 = 63
 
   /// Whether `url` uses HTTPS, or HTTP on this machine.
@@ -101,7 +101,7 @@ struct Download: Sendable {
       .flatMap { (1...1 << 40).contains($0) ? $0 : nil }
   }
 
-  /// Fetches a small answer of any status, with its headers.
+  /// Fetches a small response with its headers, whatever its status.
   ///
   /// `headers` may contain secrets. curl does not send Authorization to another host.
   func answer(_ url: String, headers: [String]) async throws -> (Outcome, Transfer?) {
@@ -110,8 +110,7 @@ struct Download: Sendable {
     }
   }
 
-  /// Fetches `url` into a file and returns its path; an interrupted download continues where it
-  /// stopped.
+  /// Fetches `url` into a file and returns its path; an interrupted download is resumed.
   func file(_ url: String) async throws -> (Outcome, path: String) {
     try LocalFile.makeDirectory(directory)
     let path =
@@ -125,7 +124,7 @@ struct Download: Sendable {
     return (try await curl(url) { options }.outcome, path)
   }
 
-  /// Runs curl until it succeeds or further attempts are of no use.
+  /// Runs curl, and retries until it succeeds or another retry would not help.
   ///
   /// curl gets the certificate authorities that Kubewright trusts; without any, it does not run.
   private func curl(

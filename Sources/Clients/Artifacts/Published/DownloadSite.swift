@@ -8,7 +8,7 @@ struct DownloadSite: Sendable {
   /// A published file: a binary or an archive of binaries.
   struct Release: Sendable {
     var url: String
-    /// The files that may have its digest, best first.
+    /// The candidate checksum files, in order of preference.
     var checksums: [(algorithm: Checksum.Algorithm, url: String)]
     var pin: Pin?
     /// The path of each binary in the archive; empty for a file that is a binary.
@@ -45,7 +45,7 @@ struct DownloadSite: Sendable {
     self.init(base: base.hasSuffix("/") ? String(base.dropLast()) : base)
   }
 
-  /// Returns the files that have `names`, each once.
+  /// Returns the downloads that contain `names`, without duplicates.
   func releases(of names: [ArtifactName], _ request: ArtifactRequest) -> [Release] {
     var releases: [Release] = []
     for name in names {
@@ -163,7 +163,7 @@ struct DownloadSite: Sendable {
     }
   }
 
-  /// Returns the archive of Helm for a machine of an operator.
+  /// Returns the Helm archive for an operator's machine.
   ///
   /// Source: helm/helm, scripts/get-helm-4.
   func helm(for machine: OperatorMachine, pins: Pins = Pins()) -> Release {
@@ -178,7 +178,7 @@ struct DownloadSite: Sendable {
     )
   }
 
-  /// Returns the archive of the lab's CoreDNS.
+  /// Returns the CoreDNS archive that labs use.
   ///
   /// Source: coredns/coredns, Makefile.release.
   func coreDNS(for architecture: Architecture) -> Release {
@@ -199,7 +199,7 @@ struct DownloadSite: Sendable {
     "\(base ?? Self.kubernetes)/release/stable-\(minor).txt"
   }
 
-  /// Returns the URL of the list of a project's tags at GitHub.
+  /// Returns the URL that lists a project's tags on GitHub.
   func tags(of project: String, startingWith prefix: String) -> String {
     "\(base ?? Self.githubAPI)/repos/\(project)/git/matching-refs/tags/\(prefix)"
   }

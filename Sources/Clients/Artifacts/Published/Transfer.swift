@@ -8,9 +8,9 @@ struct Transfer: Sendable {
   static let report = "\\n%{http_code} %{http_connect} %{url_effective}"
 
   let exitCode: Int32
-  /// The status of the site's last answer; 0 without one.
+  /// The HTTP status of the site's last response; 0 if there was none.
   let status: Int
-  /// The status with which a proxy answered CONNECT; 0 without one.
+  /// The HTTP status of the proxy's response to CONNECT; 0 if there was none.
   let proxyStatus: Int
   /// The URL after all redirects.
   let url: String
@@ -48,7 +48,7 @@ struct Transfer: Sendable {
 
   var isSuccess: Bool { (200..<300).contains(status) }
 
-  /// Whether the server cannot continue a partial file.
+  /// Whether the server cannot resume a partial download.
   var refusesResuming: Bool { exitCode == 33 || exitCode == 36 || status == 416 }
 
   /// The total number of attempts to make for this kind of failure.

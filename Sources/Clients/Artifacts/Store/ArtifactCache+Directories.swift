@@ -45,7 +45,7 @@ extension ArtifactCache {
     return false
   }
 
-  /// Returns the path and release of the user's file, if it is of another release of Kubernetes.
+  /// Returns the path and release of the user's file, if it is from a different Kubernetes release.
   func otherRelease(
     of name: ArtifactName,
     _ request: ArtifactRequest,
@@ -83,7 +83,7 @@ extension ArtifactCache {
     }
   }
 
-  /// Returns the first of the candidates that hosts of the architecture can run.
+  /// Returns the first of the candidates that hosts of this architecture can run.
   private func file(
     _ name: ArtifactName,
     _ request: ArtifactRequest,

@@ -163,7 +163,7 @@ struct ArtifactCache: Sendable {
     }
   }
 
-  /// Removes the file of an artifact, its record, and the directories that are empty then.
+  /// Removes the file of an artifact, its record, and the directories that become empty.
   func remove(_ artifact: StoredArtifact) throws {
     try LocalFile.remove(artifact.path + ".json")
     try LocalFile.remove(artifact.path)
@@ -221,7 +221,7 @@ extension String {
   /// The path up to the last slash.
   var parentDirectory: String { lastIndex(of: "/").map { String(self[..<$0]) } ?? "." }
 
-  /// The text as a file name, with underscores for characters that have a meaning in paths.
+  /// The text as a safe file name, with special path characters replaced by underscores.
   var fileNameSafe: String {
     let safe = String(
       map { $0.isASCII && ($0.isLetter || $0.isNumber || "-._".contains($0)) ? $0 : "_" }

@@ -27,7 +27,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let hostLocal = Self("host-local")
   package static let loopback = Self("loopback")
   package static let portmap = Self("portmap")
-  /// An image archive; its process holds a pod's namespaces.
+  /// The pause image archive; its process holds a pod's namespaces.
   package static let pause = Self("pause.tar")
   /// An image archive of `kubewright.local/busybox:1`, a shell for test pods.
   package static let busybox = Self("busybox.tar")
@@ -50,7 +50,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let ecrCredentialProvider = Self("ecr-credential-provider")
   /// Renders charts on the operator's machine; see `HelmBinary`.
   package static let helm = Self("helm")
-  /// The archives of sandboxes, which hosts unpack.
+  /// The archives of sandbox runtimes, which hosts unpack.
   package static let kata = Self("kata-static.tar.zst")
   package static let legacyKata = Self("kata-static.tar.xz")
   package static let gvisor = Self("gvisor.tar.zstd")

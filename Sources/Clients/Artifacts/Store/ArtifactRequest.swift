@@ -126,7 +126,7 @@ package struct ArtifactRequest: Sendable, Equatable {
 }
 
 extension String {
-  /// The release without the additions of image tags: `3.4.13` for `v3.4.13-0`.
+  /// The release without the prefix and suffix of an image tag: `3.4.13` for `v3.4.13-0`.
   fileprivate func trimmingRelease() -> Substring {
     (hasPrefix("v") ? dropFirst() : self[...]).prefix { $0 != "-" }
   }
@@ -156,7 +156,7 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
   /// The version embedded in a user-provided etcd binary, which may differ from the requested one.
   package var release: KubernetesVersion?
 
-  /// The file's path in the archive at `url`; nil if that is the file itself.
+  /// The file's path in the archive at `url`; nil if `url` points to the file itself.
   package var member: String? {
     url?.split(separator: "#", maxSplits: 1).dropFirst().first.map { String($0) }
   }

@@ -6,7 +6,7 @@ import Values
 package enum ArtifactSource: Sendable, Equatable {
   /// The projects' own download sites, checked against their published digests.
   case published
-  /// A mirror with the paths of these sites under one base URL.
+  /// A mirror that serves the download sites' paths under one base URL.
   case mirror(String)
   /// A directory of binaries (`ARCH/NAME` or `NAME`) and image archives (`ARCH/images` or `images`),
   /// which are used in place.
@@ -60,7 +60,7 @@ package enum ArtifactSource: Sendable, Equatable {
 }
 
 extension [ArtifactSource] {
-  /// Whether these are the sources of a spec that names none.
+  /// Whether these are the default sources, which apply if the spec lists none.
   ///
   /// With these sources, `build` is only a fallback for a Kubernetes release that cannot be
   /// downloaded.

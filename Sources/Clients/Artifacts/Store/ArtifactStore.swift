@@ -13,7 +13,7 @@ package struct ArtifactStore: Sendable {
   /// The directory of binaries, source trees and Go's build cache; created on first use.
   package let cache: String
 
-  /// The kubewright binary for hosts that need one, if no source has it.
+  /// The kubewright binary for hosts that need one, used if no source provides it.
   let own: String?
 
   var download: Download
@@ -41,7 +41,7 @@ package struct ArtifactStore: Sendable {
 
   /// Removes cached files, but not those that a command has used since `date`.
   ///
-  /// A command that needs them gets them again.
+  /// A later command that needs them fetches or builds them again.
   package func remove(
     _ artifacts: [StoredArtifact],
     unusedSince date: Date,
@@ -155,7 +155,7 @@ package struct ArtifactStore: Sendable {
     progress: @escaping ArtifactEventSink
   ) async throws -> [ArtifactName: StoredArtifact] {
     try await CacheLock.hold(cache, progress: progress) {
-      // A hyperkube of an earlier build does not replace the separate binaries.
+      // A hyperkube binary from an earlier build is no substitute for the separate binaries.
       var result = SourceResult(stored: ready(request, [.build]).filter { $0.key == $0.value.name })
       if tree != nil { result.stored = result.stored.filter { $0.key.family != .kubernetes } }
       result.merge(

@@ -9,7 +9,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A tar archive with everything that hosts need, for places without a network.
+/// A tar archive with everything that hosts need, for air-gapped sites.
 ///
 /// It has the binaries as `RELEASE/ARCH/NAME`, image archives as `RELEASE/ARCH/images/NAME`, charts and
 /// Helm, and a list with their digests.
@@ -98,7 +98,7 @@ struct Bundle: Sendable {
     return directory
   }
 
-  /// Checks that the unpacked files are exactly those of the list.
+  /// Checks that the unpacked files exactly match the bundle's list of contents.
   private func check(_ directory: String) throws {
     func fault(_ why: String) -> Failure {
       Failure(.artifact, "the bundle \(path) is damaged", why: why, remedy: "copy it again")

@@ -3,11 +3,11 @@
 import Platform
 import Values
 
-/// Reads the release of a Kubernetes binary without running it: it may be for another system.
+/// Reads a Kubernetes binary's version without running it, as it may be for another platform.
 ///
-/// The build passes the release to Go's linker, which stores it as a text between null bytes.
-/// String literals have no such bytes around them. Source: `kube::version::ldflags` in
-/// hack/lib/version.sh; the binaries of 1.17 to 1.34.
+/// The build passes the release to Go's linker, which stores it as a NUL-delimited string. String
+/// literals are not NUL-delimited. Source: `kube::version::ldflags` in hack/lib/version.sh; the
+/// binaries of 1.17 to 1.34.
 enum EmbeddedVersion {
   private static let start = Array("\0v1.".utf8)
   /// The maximum version length, far above `v1.33.5-eks-113cf36` and the output of `git describe`.

@@ -2,7 +2,7 @@
 
 import Values
 
-/// Reads the release of etcd's binaries without running them: they may be for another system.
+/// Reads an etcd binary's version without running it, as it may be for another platform.
 ///
 /// The release is in a Go string variable: an address and a length, in a writable segment. Source:
 /// version/version.go of etcd; elf(5).

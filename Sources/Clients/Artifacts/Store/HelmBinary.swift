@@ -107,7 +107,7 @@ extension ArtifactStore {
   private struct CachedHelm {
     let directory: String
     let version: String
-    /// Whether its archive had the digest that was known when it was fetched.
+    /// Whether its archive matched the digest that was pinned when it was fetched.
     let hasMatchedPin: Bool
   }
 

@@ -74,7 +74,7 @@ enum LocalFile {
     try AtomicFile.write(bytes, to: path, mode: 0o644)
   }
 
-  /// Moves the file at `source` to `target` after its bytes have reached the disk.
+  /// Moves the file at `source` to `target` after syncing it to disk.
   static func settle(_ source: String, at target: String) throws {
     do {
       let descriptor = try FileDescriptor.open(source, .readOnly)
@@ -156,7 +156,7 @@ enum CacheLock {
   }
 }
 
-/// A file's size and time, which show whether it has changed.
+/// A file's size and modification time, which show whether it has changed.
 struct FileStatus: Sendable, Equatable, Codable {
   /// In bytes.
   var size: Int

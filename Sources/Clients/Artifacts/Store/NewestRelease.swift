@@ -33,7 +33,7 @@ extension ArtifactStore {
       .artifact,
       blockers.isEmpty
         ? "no source has a release of Kubernetes \(minor)"
-        : "cannot ask for the newest release of Kubernetes \(minor) "
+        : "cannot look up the newest release of Kubernetes \(minor) "
           + "(\(blockers.joined(separator: "; ")))",
       remedy: "set spec.kubernetes.version to a complete version, such as v1.20.2"
     )

@@ -26,7 +26,7 @@ package struct PackedFile: Sendable, Equatable {
 }
 
 extension ArtifactStore {
-  /// How long pieces that nobody has used stay in the cache.
+  /// How long unused pieces stay in the cache.
   private static let piecesLifetime = 7 * 24 * 3600
 
   /// Returns the pieces of the file at `path`, which are cached for some days.
@@ -96,7 +96,7 @@ extension ArtifactStore {
     }
   }
 
-  /// Whether a file begins as gzip or Zstandard do (RFC 1952 and 8878).
+  /// Whether a file starts with the gzip or Zstandard magic number (RFC 1952 and 8878).
   private static func isCompressed(_ path: String) -> Bool {
     guard let file = try? FileDescriptor.open(path, .readOnly) else { return false }
     defer { try? file.close() }

@@ -18,7 +18,7 @@ extension ArtifactStore {
         .artifact,
         "cannot fetch \(url)",
         why: outcome.reason,
-        remedy: "save the file beside the spec, and name it there instead of the URL"
+        remedy: "save the file beside the spec, and use its path instead of the URL"
       )
     }
     let bytes = try LocalFile.read(path)

@@ -6,12 +6,12 @@ import Resources
 import Spec
 import Values
 
-/// The API server, hardened by the CIS benchmark of its version.
+/// The API server, hardened according to the CIS benchmark for its version.
 ///
 /// It serves only TLS, and clients need a certificate or token.
 package enum APIServer: Component {
   package static let name = "kube-apiserver"
-  /// The file with the keys that verify tokens of service accounts.
+  /// The file with the keys that verify service account tokens.
   package static let tokenKeysPath = "\(Layout.pki)/sa.pub"
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
@@ -44,7 +44,7 @@ package enum APIServer: Component {
       ]).staged(.controlPlane)
   }
 
-  /// Returns the resources of a certificate renewal.
+  /// Returns the resources that a certificate renewal needs.
   ///
   /// The CA files are included only to detect an outdated state directory; they are not changed.
   package static func renewable(_ context: HostContext) throws -> [StagedResource] {

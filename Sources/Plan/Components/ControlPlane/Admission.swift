@@ -6,8 +6,8 @@ package import Values
 
 /// The admission plugins to enable in addition to the minor's defaults.
 ///
-/// Two plugins of the CIS benchmark are missing; both are manual checks. With AlwaysPullImages (CIS
-/// 1.2.11), every pod would depend on a registry, and preloaded images would not start.
+/// Two plugins of the CIS benchmark are not enabled; both are manual checks. With AlwaysPullImages
+/// (CIS 1.2.11), every pod would depend on a registry, and preloaded images would not start.
 /// EventRateLimit (CIS 1.2.9) has no limits that suit every cluster.
 package enum Admission {
   /// Returns our plugins and then those of the spec, without duplicates.

@@ -90,7 +90,7 @@ enum AuditPolicy {
 }
 
 extension UserFiles {
-  /// Checks the spec's audit policy for its release, and returns the warnings.
+  /// Validates the spec's audit policy against its Kubernetes release, and returns the warnings.
   /// - Throws: `Failures` (`invalidInput`) with everything that the API server would refuse.
   package func checkAuditPolicy(of cluster: ClusterSpec) throws -> [String] {
     guard !cluster.isEKS, let path = cluster.audit.policyFile else { return [] }

@@ -9,9 +9,9 @@ import Values
 /// How the API server treats clients without a certificate or a service account's token.
 ///
 /// Anonymous clients can read only the health endpoints, so load balancers need no credentials.
-/// Before Kubernetes 1.32, anonymous access cannot be limited to those, so it is disabled. That
-/// limit needs an AuthenticationConfiguration file, and so do several OIDC issuers. With the file,
-/// the API server rejects the `--oidc-*` flags.
+/// Before Kubernetes 1.32, anonymous access cannot be limited to those endpoints, so it is
+/// disabled. That limit needs an AuthenticationConfiguration file, and so do several OIDC issuers.
+/// With the file, the API server rejects the `--oidc-*` flags.
 enum Authentication {
   private static let providerCA = "\(Layout.pki)/oidc-ca.crt"
 
@@ -103,7 +103,7 @@ enum Authentication {
 
 extension UserFiles {
   /// Returns the CA certificates of an OIDC provider in PEM; nil if the spec names none.
-  /// - Throws: `Failure` (`invalidInput`) if the file has anything else.
+  /// - Throws: `Failure` (`invalidInput`) if the file contains anything but certificates.
   package func authority(of provider: OIDCSpec?) throws -> String? {
     try provider?.caFile.map { try AuthorityBundle.read(UserText.utf8(bytes(of: $0)), path: $0) }
   }

@@ -36,7 +36,8 @@ package enum ClusterObjects {
 
   /// Gives the API server access to kubelets.
   ///
-  /// Its client has no built-in permissions, because it is not in `system:masters`.
+  /// The API server's kubelet client has no built-in permissions, because it is not in
+  /// `system:masters`.
   private static func kubeletAccess(_ minor: Minor) -> ClusterObject {
     RBACObject(
       minor: minor,

@@ -127,8 +127,8 @@ package enum Etcd: Component {
       )
   }
 
-  /// Returns the release of the members: that of the spec, or the one that the minor is tested
-  /// with.
+  /// Returns the etcd version: the one in the spec, or else the one that the Kubernetes minor is
+  /// tested with.
   package static func version(for cluster: ClusterSpec) -> KubernetesVersion {
     cluster.etcd.version
       ?? Catalog.standard.release(.etcdVersion, at: cluster.kubernetes.version.minor)
@@ -137,8 +137,8 @@ package enum Etcd: Component {
   /// Returns the peer URL of the member on `host`, which identifies it to the others.
   package static func peerURL(of host: HostSpec) -> String { "https://\(host.nodeIP.host):2380" }
 
-  /// Whether a new member can start without a vote, so that it does not affect quorum while it
-  /// catches up.
+  /// Whether a new member can join as a learner, so that it does not affect quorum while it catches
+  /// up.
   package static func hasLearners(_ cluster: ClusterSpec) -> Bool {
     Catalog.standard.etcdHasLearners(at: version(for: cluster))
   }
@@ -239,7 +239,7 @@ package enum Etcd: Component {
   /// Returns the default size limit of the database in bytes.
   ///
   /// On 64-bit hosts it is above etcd's default of 2 GiB, which a cluster with many events fills.
-  /// On 32-bit hosts it is below what a process can map.
+  /// On 32-bit hosts it is below what a process can mmap.
   private static func sizeLimit(on architecture: Architecture) -> Int {
     switch architecture {
     case .amd64, .arm64: 4 << 30

@@ -4,7 +4,7 @@ import Resources
 import Spec
 import Values
 
-/// Keeps a member of etcd from starting with the data of another cluster, also at boot.
+/// Keeps an etcd member from starting with another cluster's data, including at boot.
 ///
 /// The unit does not depend on these files, so a running member gets them without a restart.
 package enum EtcdGuard {
@@ -14,7 +14,7 @@ package enum EtcdGuard {
   private static let script = "/etc/etcd/check-cluster"
   /// The function `data_identity`.
   static let reading = Shell.library(PackageResources.etcd_identity_sh)
-  /// The settings of the drop-in; a host without drop-ins has them in the unit file.
+  /// The settings of the drop-in; on a host without drop-in support, they go in the unit file.
   static let commands: [(key: String, value: String)] = [
     ("ExecStartPre", "/bin/sh \(script) before"), ("ExecStartPost", "-/bin/sh \(script) after"),
   ]

@@ -20,9 +20,9 @@ package struct EtcdInitialCluster: Sendable, Equatable, Codable {
   /// The cluster token, which makes the IDs differ from a previous cluster's; nil to use the
   /// cluster's name.
   package private(set) var token: String?
-  /// Whether a restore has made the data of the first member, before etcd started there.
+  /// Whether a restore created the first member's data before etcd started there.
   package private(set) var isRestored: Bool?
-  /// Whether this initial member has been configured from the start not to run without its data.
+  /// Whether this initial member was set up from the start to refuse to run without its data.
   package var isGuarded: Bool?
 
   package init(members: [String], state: State, token: String? = nil) {

@@ -16,10 +16,10 @@ package struct EtcdRestore: Sendable, Equatable {
     case room, discard, keep, stop, close, refresh, `switch`, undo, resume
   }
 
-  /// The file that names the directory with the previous data until the restore ends.
+  /// The file that holds the path of the previous data directory until the restore ends.
   package static let aside: String = "\(Layout.etcdData)/aside"
 
-  /// The directory in which a member's host makes the new data.
+  /// The directory in which a member's host builds the restored data.
   package static let beside: String = "\(Layout.etcdData)/restore-by-kubewright"
 
   /// The places that `begin` offers for an upload.

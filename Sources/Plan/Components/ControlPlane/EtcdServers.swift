@@ -4,10 +4,10 @@ import Catalog
 package import Spec
 import Values
 
-/// Chooses the members of etcd that an API server uses.
+/// Chooses the etcd members that an API server uses.
 ///
-/// etcd's client sends requests to all its URLs in turn, so one unresponsive member in the list
-/// stalls the API server. For a name with several addresses, however, it uses only the first
+/// etcd's client balances requests round-robin across its URLs, so one unresponsive member in the
+/// list stalls the API server. For a name with several addresses, however, it uses only the first
 /// address that accepts the connection. So /etc/hosts maps one name to all members, with the local
 /// member first.
 ///
@@ -43,8 +43,9 @@ package enum EtcdServers {
 
   /// Returns the lines for /etc/hosts.
   ///
-  /// The order is a ring, so each API server falls back to a different member. A control plane
-  /// without a member has the lines too: it may be losing the role, and use them until it restarts.
+  /// The order is a ring, so each API server falls back to a different member. A control-plane host
+  /// without a member gets the lines too: it may be losing the role, and its API server uses them
+  /// until it restarts.
   package static func hostLines(_ context: HostContext) -> [String] {
     guard context.isControlPlane, let name = name(in: context.cluster) else { return [] }
     let members = context.cluster.hosts(with: .etcd)

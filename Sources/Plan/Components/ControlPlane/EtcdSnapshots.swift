@@ -9,7 +9,7 @@ import Values
 /// The automatic snapshots of each etcd member, and the tools that restore them.
 package enum EtcdSnapshots: Component {
   package static let directory = HostSnapshot.directory
-  /// Makes a snapshot.
+  /// The script that takes a snapshot.
   package static let script = "/usr/local/libexec/kubewright-etcd-snapshot"
   /// Runs `script` at intervals.
   package static let service = "kubewright-etcd-snapshot.service"
@@ -48,18 +48,18 @@ package enum EtcdSnapshots: Component {
       + "\nsave_adopted \(Shell.quote(host.nodeIP.host)) \(isResumed ? "resumed" : "new") </dev/null\n"
   }
 
-  /// The tools for snapshots that come with the cluster's etcd.
+  /// The snapshot tools that come with the cluster's etcd version.
   package static func tools(of cluster: ClusterSpec) -> [String] {
     let restores = restoringTool(of: cluster)
     return restores == "etcdctl" ? [restores] : ["etcdctl", restores]
   }
 
-  /// The tool that makes a data directory from a snapshot.
+  /// The tool that restores a snapshot into a data directory.
   package static func restoringTool(of cluster: ClusterSpec) -> String {
     Catalog.standard.etcdctlRestores(at: Etcd.version(for: cluster)) ? "etcdctl" : "etcdutl"
   }
 
-  /// The command that makes a snapshot now, and copies it as the spec says.
+  /// The command that takes a snapshot now, and copies it as configured in the spec.
   private static func command(_ spec: SnapshotSpec) -> [String] {
     [script, String(max(1, spec.keep))] + (spec.copy == nil ? [] : [copyScript])
   }

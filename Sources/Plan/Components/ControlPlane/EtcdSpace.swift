@@ -6,11 +6,11 @@ import Values
 ///
 /// It runs on a member's host, because it can take longer than a request may.
 package enum EtcdSpace: String, Sendable, Encodable {
-  /// Drops the history, which leaves free pages in the file.
+  /// Compacts the revision history, which leaves free pages in the file.
   case compact
   /// Rewrites the file without the free pages; the member does not respond meanwhile.
   case defragment
-  /// Clears the alarm NOSPACE, and checks that a write fits.
+  /// Disarms the NOSPACE alarm, and checks that a write fits.
   case disarm
 
   package var script: String {

@@ -16,7 +16,7 @@ struct LeaderElected: Sendable {
   let purpose: String
   let kubeconfig: String
   let leaf: LeafName
-  /// Its port with TLS and authentication.
+  /// The component's secure port, which has TLS and authentication.
   let port: String
   /// Whether every version has the flags for this port.
   let serving: Flag.Requirement
@@ -100,7 +100,7 @@ struct LeaderElected: Sendable {
     )
   }
 
-  /// Delays the end of the start, so that it fails if the component exits because of a bad setting.
+  /// Delays startup completion, so that the start fails if the component exits on a bad setting.
   ///
   /// `up` then stops at the first host. Nothing else would show the failure: the component does not
   /// tell systemd when it is ready, and the API works without it.

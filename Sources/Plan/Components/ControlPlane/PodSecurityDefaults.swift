@@ -5,9 +5,9 @@ import Resources
 import Spec
 import Values
 
-/// A level of the Pod Security Standards for all pods, if the spec asks for it.
+/// The default Pod Security Standards level for all pods, if the spec sets one.
 ///
-/// kube-system is an exception, and a namespace with the label
+/// kube-system is exempt, as is any namespace with the label
 /// `pod-security.kubernetes.io/enforce: privileged`. Before Kubernetes 1.23, `PodSecurityPolicies`
 /// do the same.
 enum PodSecurityDefaults {

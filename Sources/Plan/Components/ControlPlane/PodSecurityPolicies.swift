@@ -5,8 +5,8 @@ import Values
 
 /// The policies that pods need if PodSecurityPolicy is enabled.
 ///
-/// All pods may use the level baseline of the Pod Security Standards, and those of kube-system the
-/// level privileged.
+/// All pods may use the `baseline` level of the Pod Security Standards, and kube-system pods may
+/// use the `privileged` level.
 ///
 /// Only a RoleBinding in kube-system grants the privileged policy. The controllers that create all
 /// pods are service accounts of kube-system: a cluster-wide binding would extend the policy to

@@ -23,7 +23,7 @@ package struct RecoverableFiles: Sendable {
   private static let memberUnit: String = "\(UnitFile.directory)/etcd.service"
   private static let serverUnit: String = "\(UnitFile.directory)/\(APIServer.name).service"
 
-  /// The certificates that other hosts and pods verify, with their paths before `.crt` and `.key`.
+  /// The certificates that other hosts and pods verify, with their paths minus `.crt` or `.key`.
   private static func leaves(of host: HostSpec) -> [LeafName: String] {
     let name: String = host.name
     let byRole: [Role: [LeafName: String]] = [
@@ -116,7 +116,7 @@ package struct RecoverableFiles: Sendable {
     )
   }
 
-  /// Returns the value up to the first character that no name or URL has.
+  /// Returns the flag's value, up to the first character that cannot occur in a name or URL.
   private func flag(_ name: String, in unit: String) -> String? {
     guard let text = files[unit]?.revealText(), let start = text.firstRange(of: "--\(name)=")
     else { return nil }

@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// Keeps services from getting the ports of etcd, the API or the kubelet as node ports.
+/// Keeps Services from being allocated the etcd, API server or kubelet port as a node port.
 ///
 /// The API server picks node ports at random, and gives each to one service only. A service that
 /// kube-proxy ignores therefore reserves these ports.

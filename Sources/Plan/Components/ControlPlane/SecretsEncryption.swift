@@ -30,7 +30,7 @@ enum SecretsEncryption {
   /// Returns the providers: the API server writes with the first, and reads with all.
   ///
   /// The other ciphers follow the chosen one, so that secrets stay readable if the spec changes the
-  /// provider. `identity` reads secrets from before encryption.
+  /// provider. `identity` reads secrets that were stored before encryption was enabled.
   private static func providers(_ context: HostContext) -> [JSONValue] {
     let chosen = context.cluster.secretsEncryption.provider
     let others: [EncryptionProvider] = [.secretbox, .aescbc, .aesgcm, .identity]

@@ -10,7 +10,7 @@ package enum ServerTrust {
     .frontProxy: "\(Layout.pki)/front-proxy-ca.crt",
   ]
 
-  /// Whether this is a file of the cluster's CAs, also on the flash of a switch.
+  /// Whether this is one of the cluster's CA files, including their paths on a switch's flash.
   package static func isAuthority(_ id: ResourceID) -> Bool {
     let paths: [String] = authorityFiles.values + ["\(Layout.etcdPKI)/ca.crt"]
     return id.kind == File.kind && paths.contains { id.name.hasSuffix($0) }

@@ -3,10 +3,11 @@
 package import Spec
 package import Values
 
-/// Lets services use a service network that has grown.
+/// Lets Services use a service network that has been enlarged.
 ///
-/// From Kubernetes 1.33 on, their addresses come from ServiceCIDR objects. The API server makes one
-/// from its flag, and never changes it. Source: pkg/controlplane/controller/defaultservicecidr.
+/// From Kubernetes 1.33 on, Service addresses come from ServiceCIDR objects. The API server creates
+/// the default object from its flag, and never changes it. Source:
+/// pkg/controlplane/controller/defaultservicecidr.
 package enum ServiceNetwork {
   private static let collection: String = "/apis/networking.k8s.io/v1/servicecidrs"
   package static let defaultPath: String = "\(collection)/kubernetes"

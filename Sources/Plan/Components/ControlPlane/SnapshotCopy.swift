@@ -4,7 +4,7 @@ import Resources
 import Spec
 import Values
 
-/// The files with which a member's host sends its snapshots, and the shared state, elsewhere.
+/// The files that a member's host uses to copy its snapshots and the shared state off the host.
 package enum SnapshotCopy {
   /// The data that was copied off a host.
   package enum Content: String, Sendable {
@@ -18,7 +18,7 @@ package enum SnapshotCopy {
 
   /// Returns a script that copies a new snapshot and prints its `Content`.
   ///
-  /// It does nothing if the host's command has worked before.
+  /// It does nothing if the host's copy command has already succeeded once.
   package static func probe(seconds: Int64) -> String {
     "if [ -x \(command) ]; then \(EtcdSnapshots.copyScript) --try \(seconds)\n"
       + "else echo \(Content.nothing.rawValue); fi\n"

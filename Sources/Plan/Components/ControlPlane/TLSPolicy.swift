@@ -13,6 +13,6 @@ enum TLSPolicy {
     "TLS_ECDHE_ECDSA_WITH_CHACHA20_POLY1305", "TLS_ECDHE_RSA_WITH_CHACHA20_POLY1305",
   ]
 
-  /// For etcd, the four whose names never changed; they imply TLS 1.2.
+  /// The four suites for etcd, whose names have never changed; they imply TLS 1.2.
   static let etcdCipherSuites = cipherSuites.filter { $0.contains("_GCM_") }
 }

@@ -5,9 +5,11 @@ import Resources
 package import Spec
 package import Values
 
-/// keepalived on the control-plane hosts, which keeps the virtual IP on one with a ready API server.
+/// keepalived on the control-plane hosts, which keeps the virtual IP on a host with a ready API
+/// server.
 ///
-/// The distribution provides it. It has its own unit and files, so the user's keepalived stays.
+/// The binary comes from the distribution. It has its own unit and files, so the user's keepalived
+/// is not affected.
 package enum VirtualIP: Component {
   private static let name = "keepalived"
   private static let unit = "kubewright-keepalived.service"
@@ -18,7 +20,7 @@ package enum VirtualIP: Component {
     address.octets.last.flatMap { $0 == 0 ? nil : Int($0) } ?? 255
   }
 
-  /// Returns the interface of a host that gets the address: that of its `nodeIP`.
+  /// Returns the host interface that gets the virtual IP: the interface with its `nodeIP`.
   /// - Throws: `Failure` (`preflight`) if the host cannot have the address.
   package static func interface(
     for address: IPAddress,
@@ -43,7 +45,7 @@ package enum VirtualIP: Component {
         "install iproute2 on the host, and run `kubewright plan`"
       )
     }
-    // Addresses from DHCPv6 have the length 128, although their link is a /64.
+    // DHCPv6 addresses have prefix length 128, although their link is a /64.
     let length = address.family == .ipv6 ? min(use.network.prefix, 64) : use.network.prefix
     let subnet = CIDR(base: own, prefix: length)
     guard subnet.contains(address), address != subnet.base, address != subnet.last else {

@@ -42,7 +42,7 @@ package enum EKSKubeconfig {
 
   /// Returns the settings that all clients use to get tokens for the cluster.
   private static func settings(of eks: EKSMembership) -> [String: String] {
-    // The region's own STS is closer than the global one, which some partitions lack.
+    // The regional STS endpoint is closer than the global one, which some partitions lack.
     var environment = ["AWS_REGION": eks.region, "AWS_STS_REGIONAL_ENDPOINTS": "regional"]
     environment["AWS_ENDPOINT_URL_STS"] = eks.stsEndpoint
     return environment
@@ -60,7 +60,7 @@ package enum EKSKubeconfig {
     )
   }
 
-  /// Returns environment variables as Kubernetes' configuration files have them.
+  /// Returns environment variables in the format of Kubernetes' configuration files.
   static func variables(_ environment: [String: String]) -> JSONValue {
     .array(
       environment.sorted { $0.key < $1.key }

@@ -12,7 +12,7 @@ package struct EKSMembership: Sendable, Equatable, Codable {
   package var endpoint: String
   /// The CA certificate in PEM.
   package var authority: String
-  /// nil: unknown; the address of the cluster's DNS then follows EKS's usual choice.
+  /// The service network; if nil, the cluster DNS address is EKS's usual default.
   package var serviceNetwork: CIDR?
   package var authenticator: EKSSpec.Authenticator
   package var chosenCloudProvider: EKSSpec.CloudProvider?
@@ -20,13 +20,13 @@ package struct EKSMembership: Sendable, Equatable, Codable {
   package var stsEndpoint: String?
   /// The maximum number of pods on this host; nil if its instance type is not known.
   package var maxPods: Int?
-  /// The release of Kubernetes on its workers.
+  /// The Kubernetes release on the cluster's workers.
   package var version: KubernetesVersion?
   /// The minor of its control plane; nil if EKS was not asked.
   package var clusterMinor: Minor?
-  /// nil: its workers are EC2 instances.
+  /// The hybrid node settings; nil if the workers are EC2 instances.
   package var hybrid: HybridSpec?
-  /// The networks from which it accepts hybrid nodes; nil if EKS was not asked.
+  /// The networks from which the cluster accepts hybrid nodes; nil if EKS was not asked.
   package var remoteNodeNetworks: [CIDR]?
 
   package init(

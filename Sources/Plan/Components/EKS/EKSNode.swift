@@ -10,7 +10,7 @@ struct EKSNode {
   /// EC2's private DNS name; on hybrid nodes, the host's name in the spec or the ID of its
   /// registration in AWS Systems Manager.
   ///
-  /// EKS maps nodes to it, and the node authorizer rejects any other name.
+  /// EKS maps nodes to this name, and the node authorizer rejects any other name.
   var name: String
   var providerID: String
   var maxPods: Int
@@ -31,7 +31,7 @@ extension HostContext {
         .preflight,
         host: host.name,
         "its instance metadata is unknown",
-        why: "an EKS worker has its private DNS name from the metadata as node name",
+        why: "an EKS worker's node name is its private DNS name from the metadata",
         remedy: "run `kubewright plan`, which asks the host; it must be an EC2 instance"
       )
     }

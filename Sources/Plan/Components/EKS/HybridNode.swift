@@ -9,8 +9,8 @@ import Values
 /// A machine outside AWS that joins an EKS cluster.
 ///
 /// Its certificate is its identity in AWS: IAM Roles Anywhere returns credentials for it, in a
-/// session that has the name of the node. Without one, the agent of AWS Systems Manager keeps
-/// credentials on the host, and the node has the ID of the registration as name.
+/// session named after the node. Without a certificate, the AWS Systems Manager agent keeps
+/// credentials on the host, and the node is named after its registration ID.
 ///
 /// Source: aws/eks-hybrid, internal/kubelet, internal/iamrolesanywhere and internal/ssm.
 package enum HybridNode {
@@ -109,7 +109,7 @@ extension HostContext {
         .preflight,
         host: host.name,
         "its registration in AWS Systems Manager is unknown",
-        why: "the node has the ID of the registration as name",
+        why: "the node is named after its registration ID",
         remedy: "run `kubewright plan`, which asks the host"
       )
     }

@@ -10,7 +10,7 @@ package import Values
 package struct UserData: Sendable {
   /// How an instance gets Kubewright.
   package enum BinarySource: Sendable, Equatable {
-    /// The image has the binary at this path.
+    /// The machine image contains the binary at this path.
     case image(path: String)
     case download(url: String, digest: Digest)
   }
@@ -109,7 +109,7 @@ package struct UserData: Sendable {
   /// The script that cloud-init runs at every boot.
   static let bootScript = String(decoding: PackageResources.boot_sh, as: UTF8.self)
 
-  /// A cloud-config that writes all files before cloud-init runs the scripts for every boot.
+  /// A cloud-config that writes all files before cloud-init runs its per-boot scripts.
   package var cloudConfig: String {
     "#cloud-config\n# Written by kubewright.\nwrite_files:\n"
       + files.map { file in
@@ -137,8 +137,8 @@ extension EKSSpec {
 }
 
 extension HostSpec {
-  /// The host in a spec that it applies to itself: it needs no connection, and metadata provides
-  /// the address.
+  /// This host as listed in the spec that it applies to itself: without SSH settings, and with its
+  /// address from instance metadata.
   fileprivate var here: Self {
     var host = self
     host.ssh = nil

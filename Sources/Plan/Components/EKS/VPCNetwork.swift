@@ -106,7 +106,8 @@ enum VPCNetwork: Component {
   /// Returns drop-ins with which systemd skips these services.
   ///
   /// Their timers keep running, so the services work again as soon as `reset` removes the drop-ins.
-  /// A mask would also fail the scripts of their packages, which start them at each update.
+  /// Masking the services would also break their packages' scripts, which start them at each
+  /// update.
   private static func skipping(_ services: [String], reason: String) -> [Resource] {
     services.map { service in
       let path = "\(UnitFile.directory)/\(service).d/80-kubewright.conf"

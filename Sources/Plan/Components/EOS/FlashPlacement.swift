@@ -9,11 +9,12 @@ import Values
 ///
 /// Their root file system is in memory, and only /mnt/flash survives a reload.
 ///
-/// Files and binaries are below /mnt/flash/kubernetes, and their usual paths are links to them.
-/// Directories of data, and directories with only our files, are links as a whole. Everything else (links,
-/// directories, users, kernel settings, lines in /etc/hosts, images, running units) is restored at
-/// boot: EOS runs /mnt/flash/rc.eos, our block in it starts a unit, and the unit runs the script of
-/// `HostScript.restore`. On FAT, /mnt/flash/kubernetes is a `FlashImage`, which the block mounts.
+/// Files and binaries are below /mnt/flash/kubernetes, and their usual paths are symlinks to them.
+/// Directories of data, and directories with only our files, are symlinked as a whole. Everything
+/// else (links, directories, users, kernel settings, lines in /etc/hosts, images, running units) is
+/// restored at boot: EOS runs /mnt/flash/rc.eos, our block in it starts a unit, and the unit runs
+/// the script of `HostScript.restore`. On FAT, /mnt/flash/kubernetes is a `FlashImage`, which the
+/// block mounts.
 struct FlashPlacement {
   static let home = Layout.flash
   /// The file that EOS runs at boot.
@@ -137,8 +138,7 @@ struct FlashPlacement {
   ///
   /// Files on flash keep their owner's UID, but the list of users is lost at every reload.
   ///
-  /// The number is etcd's port, which most systems use as a UID neither for services nor for
-  /// people.
+  /// The number is etcd's port, which most systems do not use as a UID for services or people.
   private static let etcdNumber = 2379
 
   // MARK: Restoring at boot

@@ -6,9 +6,9 @@ import Values
 
 /// Keeps the cluster's firewall rules in force on a switch.
 ///
-/// EOS owns iptables, and drops by default. It writes its rules after rc.eos has run, and again
-/// when an ACL changes. No public source says whether it then deletes other rules or puts its own
-/// before them, so the network script repairs both.
+/// EOS owns iptables, and drops packets by default. It writes its rules after rc.eos has run, and
+/// again when an ACL changes. No public source says whether it then deletes other rules or puts its
+/// own before them, so the network script repairs both.
 enum SwitchFilter {
   static func applies(_ context: HostContext) -> Bool {
     context.isEOS && !NetworkScript.filters(context).isEmpty

@@ -11,7 +11,7 @@ package enum SwitchLimits {
   /// The OOM score of Kubernetes' services: the kernel kills them before the agents of EOS.
   static let oomScore: Int = 500
 
-  /// The most snapshots of etcd that flash keeps.
+  /// The maximum number of etcd snapshots that are kept on flash.
   static let snapshots: Int = 2
 
   /// The memory in MiB that pods cannot use.

@@ -202,7 +202,7 @@ struct ExplainedHost {
     var name: String { levels.joined(separator: ".") }
   }
 
-  /// Returns the fields of a document that `JSONValue` wrote, with a dot for each level.
+  /// Returns the fields of a document that `JSONValue` wrote, keyed by their dotted paths.
   private static func fields(in yaml: String) -> [Field] {
     var path: [(indent: Int, key: String)] = []
     return yaml.split(separator: "\n").compactMap { line in

@@ -6,7 +6,7 @@ import Values
 
 /// Explains which firewall a host has, and how Kubewright opens ports in it.
 enum FirewallExplanation {
-  /// The words that ask for this explanation.
+  /// The arguments of `explain` that select this explanation.
   static let subjects = ["firewall", "iptables", "nftables"]
 
   static func lines(_ context: HostContext) -> [String] {

@@ -33,7 +33,7 @@ struct Flag: Sendable {
 
 /// The command line of a component: only flags of its version, each with a reason for `explain`.
 struct Arguments: Sendable {
-  /// `--name=value`, in the order given, and then those of the spec, which replace ours.
+  /// `--name=value`, in the order given, followed by the spec's flags, which override ours.
   let words: [String]
 
   /// - Throws: `Failure` (`internalError`) for a required flag that the minor lacks, a flag without a

@@ -2,10 +2,10 @@
 
 import Values
 
-/// Sets keys in a TOML file of Kubewright, which has one key or one table's name in each line.
+/// Sets keys in a TOML file that Kubewright generated, with one key or table header per line.
 ///
-/// All other lines stay. A second file would not do for containerd: before version 2, an imported
-/// table replaces all settings of its plugin.
+/// All other lines are preserved. A second file would not work for containerd: before version 2, an
+/// imported table replaces all settings of its plugin.
 struct TOMLPatch {
   private var lines: [String]
 

@@ -4,8 +4,8 @@ import Values
 
 /// A TOML document that keeps the order of its tables and keys, with a comment above each key.
 ///
-/// The encoders of libraries sort keys and cannot write comments, but people read these files.
-/// Tests check the result with a parser.
+/// Library encoders sort keys and cannot write comments, but people read these files. Tests check
+/// the result with a parser.
 struct TOMLText {
   enum Value {
     case text(String)
@@ -24,7 +24,7 @@ struct TOMLText {
   /// The dotted name of each table, empty for keys above all tables, and its keys.
   private var tables: [(name: String, entries: [Entry])] = []
 
-  /// Adds a table, even if it stays without keys.
+  /// Adds a table, even if it remains empty.
   mutating func open(_ table: String) {
     if !tables.contains(where: { $0.name == table }) { tables.append((table, [])) }
   }

@@ -26,9 +26,9 @@ struct UnitFile: Sendable {
     ("Restart", "always"), ("RestartSec", "2"), ("StartLimitInterval", "0"),
   ]
 
-  /// Restrictions for a network service that only reads its files.
+  /// Sandboxing settings for a network service that only reads its files.
   ///
-  /// systemd 219 logs a warning about unknown ones and ignores them.
+  /// systemd 219 logs a warning about unknown settings and ignores them.
   static let confined: [(key: String, value: String)] = [
     ("NoNewPrivileges", "true"), ("ProtectSystem", "full"), ("ProtectHome", "true"),
     ("PrivateTmp", "true"), ("ProtectKernelTunables", "true"), ("ProtectKernelModules", "true"),

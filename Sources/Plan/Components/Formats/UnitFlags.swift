@@ -10,7 +10,7 @@ package struct UnitFlags: Sendable {
     words = UnitFile.command(in: String(decoding: unit, as: UTF8.self))
   }
 
-  /// The values of a flag, which is named without its dashes.
+  /// The values of a flag, given its name without leading dashes.
   package subscript(name: String) -> [String] {
     let start: String = "--\(name)="
     return words.filter { $0.hasPrefix(start) }.map { String($0.dropFirst(start.count)) }

@@ -41,7 +41,7 @@ package struct JoinAccess: Sendable {
   /// Source: kubernetes.io/docs/reference/access-authn-authz/bootstrap-tokens.
   package var token: Sensitive { Sensitive("\(id).\(secret)") }
 
-  /// The file with which a machine passes the token to curl; join.sh writes the same bytes.
+  /// The curl configuration file that holds the token; join.sh writes the same bytes.
   package var curlConfig: Sensitive {
     Sensitive("header = \"Authorization: Bearer \(token.revealText())\"\n")
   }

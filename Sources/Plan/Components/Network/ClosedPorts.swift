@@ -3,10 +3,10 @@
 package import Facts
 import Values
 
-/// The pods of a node whose hostPort has lost its rules.
+/// The pods on a node whose hostPort firewall rules are missing.
 ///
-/// The CNI plugin portmap writes them only when a pod starts, so the network script cannot put them
-/// back.
+/// The portmap CNI plugin writes these rules only when a pod starts, so the network script cannot
+/// restore them.
 package struct ClosedPorts: Sendable {
   /// `NAMESPACE/NAME`.
   private let pods: [String]

@@ -54,7 +54,8 @@ extension HostSpec {
 }
 
 extension ClusterSpec {
-  /// Returns a warning for each host that reports addresses which the other hosts do not admit yet.
+  /// Returns a warning for each host that reports addresses that other hosts' firewalls do not
+  /// allow yet.
   package func newSourceWarnings(facts: [String: HostFacts], recorded: [String: HostFacts])
     -> [String]
   {

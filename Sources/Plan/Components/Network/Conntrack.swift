@@ -8,9 +8,10 @@ import Values
 ///
 /// With a maximum per core, kube-proxy writes net.netfilter.nf_conntrack_max, and the table's
 /// number of buckets to /sys/module/nf_conntrack/parameters/hashsize. EOS and other kernels before
-/// 4.0 panic at that (`BUG: sleeping function called from invalid context … param_attr_store`), and
-/// containers must change neither. Source: cmd/kube-proxy/app/server_others.go, getConntrackMax,
-/// and conntrack.go, SetMax, of 1.12 and 1.20.
+/// 4.0 panic on that write (`BUG: sleeping function called from invalid context …
+/// param_attr_store`), and containers must change neither. Source:
+/// cmd/kube-proxy/app/server_others.go, getConntrackMax, and conntrack.go, SetMax, of 1.12 and
+/// 1.20.
 enum Conntrack {
   enum Reason: String {
     case profile = "the host runs EOS, whose kernel has panicked at the write"
@@ -29,7 +30,7 @@ enum Conntrack {
 
   /// Zeros leave the size and the timeouts unchanged.
   ///
-  /// kube-proxy would write the defaults of missing fields.
+  /// kube-proxy would apply its defaults to omitted fields.
   static let untouched: JSONValue = [
     "maxPerCore": 0, "min": 0, "tcpEstablishedTimeout": "0s", "tcpCloseWaitTimeout": "0s",
   ]

@@ -11,7 +11,7 @@ struct FilterRule {
     case masquerade = "MASQUERADE"
     /// Skips the rest of the chain.
     case leave = "RETURN"
-    /// Jumps to the chain that accepts the addresses of nodes; never used in firewalld rules.
+    /// Jumps to the chain that accepts traffic from node addresses; never used in firewalld rules.
     case acceptNodes = "KUBEWRIGHT-NODES"
   }
 
@@ -22,7 +22,7 @@ struct FilterRule {
   }
 
   var source: CIDR?
-  /// The interface at which packets arrive; never set in firewalld rules.
+  /// The incoming interface; never set in firewalld rules.
   var interface: String?
   /// The outgoing interface; never set in firewalld rules.
   var exit: String?
@@ -30,7 +30,7 @@ struct FilterRule {
   /// The destinations that the rule excludes; never set in firewalld rules.
   var spared: CIDR?
   var port: OpenPort?
-  /// Whether the rule matches the packets of keepalived, which have no port.
+  /// Whether the rule matches keepalived's VRRP packets, which have no port.
   var isVRRP = false
   /// Whether the rule matches replies to the host's own connections; never set in firewalld rules.
   var isReply: Bool = false
@@ -71,7 +71,7 @@ struct FilterRule {
     return words
   }
 
-  /// Returns the rule for a policy of firewalld.
+  /// Returns the rule as a rich rule for a firewalld policy.
   ///
   /// Traffic to `exempt` is not masqueraded.
   func rich(exempt: CIDR?) -> String {

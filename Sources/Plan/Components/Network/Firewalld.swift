@@ -45,7 +45,7 @@ package enum Firewalld: Component {
 
   /// The resource that reloads firewalld.
   ///
-  /// A reload deletes all rules of iptables, so units that create some depend on it.
+  /// A reload flushes all iptables rules, so units that create rules depend on this resource.
   static func reloading(_ context: HostContext) -> [Resource] {
     resource(context).map { [$0] } ?? []
   }
@@ -56,7 +56,7 @@ package enum Firewalld: Component {
   /// the node has no rules for Services.
   static func follower(_ context: HostContext) -> [Resource] {
     guard let method = method(context.facts) else { return [] }
-    // The busctl of hosts as old as CentOS 7 may keep its output in a buffer.
+    // On hosts as old as CentOS 7, busctl may buffer its output.
     let prefix: [String] = method == .direct ? ["/usr/bin/stdbuf", "-oL"] : []
     let reason = "Puts back the filter rules that a reload of firewalld deletes."
     let path = "/usr/local/libexec/kubewright-firewalld"
@@ -181,7 +181,7 @@ package enum Firewalld: Component {
 
   /// Returns the rules in firewalld's format.
   ///
-  /// Their numbers keep their order within a chain.
+  /// Their priority numbers preserve their order within a chain.
   private static func direct(_ context: HostContext) -> [String] {
     let all = PodRoutes.forwardsAll(context) ? [FilterRule(verdict: .accept)] : []
     return context.byFamily.flatMap { context in

@@ -7,14 +7,14 @@ import Values
 /// The pod network `flannel`: its daemon reads the nodes' subnets from the API, and connects them
 /// with VXLAN, WireGuard or routes.
 ///
-/// flanneld also finds the MTU of pods: that of the node's interface, less what the tunnel adds.
+/// flanneld also determines the pod MTU: the node interface's MTU minus the tunnel overhead.
 enum Flannel: PodNetworkFiles {
   static let settings = "/etc/kube-flannel/net-conf.json"
 
   static func plugin(_ network: PodNetwork, _ context: HostContext) -> JSONValue {
     var bridge: [JSONValue.Entry] = [
       ("bridge", .string(network.bridge)), ("hairpinMode", true), ("isDefaultGateway", true),
-      // Otherwise the plugin has the bridge masquerade even traffic to pods of other nodes.
+      // Otherwise the plugin makes the bridge masquerade even traffic to pods of other nodes.
       // Source: flannel_linux.go of flannel-io/cni-plugin.
       ("ipMasq", false),
     ]
@@ -37,8 +37,8 @@ enum Flannel: PodNetworkFiles {
       backend += [
         ("ListenPort", .integer(FlannelBackend.wireGuardPort(for: .ipv4))),
         ("ListenPortV6", .integer(FlannelBackend.wireGuardPort(for: .ipv6))),
-        // A node then contacts its peers when it starts, and firewalls between sites keep the flow
-        // open.
+        // A node then contacts its peers when it starts, and stateful firewalls between sites keep
+        // the flow open.
         ("PersistentKeepaliveInterval", 25),
       ]
     }

@@ -5,10 +5,10 @@ import Resources
 import Spec
 import Values
 
-/// The proxy for packages and images: one file of variables, which sh and systemd both read.
+/// The HTTP proxy for packages and images: one environment file, which sh and systemd both read.
 ///
-/// Only the package manager, while Kubewright runs it, and the container runtime get them.
-/// Kubernetes components and the pods do not.
+/// Only the container runtime and the package manager, when Kubewright runs it, get these
+/// variables. Kubernetes components and the pods do not.
 enum HTTPProxy: Component {
   static func resources(_ context: HostContext) throws -> [StagedResource] {
     try variables(context).staged(.prepare)
@@ -54,7 +54,8 @@ enum HTTPProxy: Component {
 
   /// Returns the destinations that the runtime and its CNI plugins reach without the proxy.
   ///
-  /// It names the host's subnet and not each host, so that a new worker restarts no runtime.
+  /// It names the host's subnet and not each host, so that adding a worker does not restart any
+  /// runtime.
   private static func exceptions(_ context: HostContext) -> [String] {
     let cluster = context.cluster
     let network = context.cluster.network

@@ -5,7 +5,7 @@ import Values
 
 /// The functions that fill, check and remove chains.
 extension NetworkScript {
-  /// The functions for the chain of nodes, which the host fills from the list that all hosts share.
+  /// The functions for the node chain, which the host fills from the shared list of node addresses.
   static func nodeFunctions(_ context: HostContext) -> String {
     let list = Layout.nodeList
     return """

@@ -122,8 +122,8 @@ struct NetworkScript {
       .joined(separator: "\n")
   }
 
-  /// Returns the rules for kube-proxy's mode `userspace`, which redirects the clients of services
-  /// to random ports of the node.
+  /// Returns the rules for kube-proxy's mode `userspace`, which redirects Service traffic to random
+  /// ports of the node.
   private static func redirections(_ context: HostContext) -> [FilterRule] {
     let network: NetworkSpec = context.cluster.network
     guard KubeProxy.runs(context), network.proxyMode == .userspace, context.facts.filtersInput
@@ -258,8 +258,8 @@ struct NetworkScript {
         )
       )
     }
-    // A leaving member keeps its protection from pods. On a host with ports to open, the rules
-    // change in the first stage, long before that member stops.
+    // A member that is being removed stays protected from pods. On a host with ports to open, the
+    // rules change in the first stage, long before that member stops.
     let runsEtcd =
       context.isEtcd
       || !context.portsToOpen.isEmpty && context.host.servedRoles(by: context.facts).contains(.etcd)

@@ -5,7 +5,7 @@ package import Values
 
 /// A node of the cluster that is not a host of the spec, such as a worker that left it.
 ///
-/// It still runs pods, so all hosts need a route to them, and admit its tunnel.
+/// It still runs pods, so all hosts need a route to those pods, and must accept its tunnel traffic.
 package struct OtherNode: Sendable, Equatable, Codable {
   package var name: String
   package var address: PerFamily<IPAddress>

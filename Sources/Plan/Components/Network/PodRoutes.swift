@@ -47,8 +47,8 @@ package enum PodRoutes: Component {
 
   /// Returns the resources that restore routes and rules after something else removes them.
   ///
-  /// The kernel forgets the routes of an interface that loses its address for a moment, and
-  /// firewalls delete all rules when they load theirs again.
+  /// The kernel drops the routes of an interface that briefly loses its address, and firewalls
+  /// flush all rules when they reload.
   private static func watch(_ context: HostContext) -> [Resource] {
     guard NetworkScript.checks(context) else { return [] }
     guard !context.isEOS else { return SwitchFilter.watcher }
@@ -87,7 +87,7 @@ package enum PodRoutes: Component {
       || !context.portsToOpen.isEmpty || isOurs && context.needsNodeList
   }
 
-  /// Whether the rules must be in force as long as the host has pods or a tunnel.
+  /// Whether the rules must stay active as long as the host has pods or a tunnel.
   static func guardsPods(_ context: HostContext) -> Bool {
     WireGuardLeakFilter.applies(context) || !context.closedWildcardPorts.isEmpty
   }

@@ -43,7 +43,7 @@ enum PortLimits {
     }
   }
 
-  /// Returns the rules that keep this node's pods from the tunnel ports of other nodes.
+  /// Returns the rules that block this node's pods from reaching other nodes' tunnel ports.
   ///
   /// The other nodes cannot filter this traffic themselves: masquerading gives the packets this
   /// node's address.
@@ -111,7 +111,7 @@ extension ClusterSpec {
     }
   }
 
-  /// Returns the ports of metrics and tunnels that the spec no longer has, and that still listen.
+  /// Returns the metrics and tunnel ports that were removed from the spec but are still listening.
   ///
   /// They keep their rules until a later plan finds them closed.
   package func closingPorts(of host: HostSpec, _ facts: HostFacts?) -> [OpenPort] {
@@ -155,8 +155,8 @@ extension HostContext {
 
   /// Whether the network script reads the addresses of all nodes.
   ///
-  /// It stays true once a host has the list. A script without the chain of nodes would never flush
-  /// or remove that chain.
+  /// It stays true once a host has the list. A script without the node chain would never flush or
+  /// remove that chain.
   var needsNodeList: Bool {
     facts.paths.contains(Layout.nodeList)
       || portsToOpen.contains { ![.anyone, .servers].contains(clients(of: $0)) }

@@ -21,8 +21,8 @@ package struct SharedFiles: Sendable {
 
   /// `podSubnets` are those of the hosts, by name; `otherNodes` are not hosts of the spec.
   ///
-  /// `facts` have the further addresses of hosts, also of `previousHosts`, which have left the
-  /// spec.
+  /// `facts` provide the hosts' additional addresses, including those of `previousHosts`, which
+  /// have left the spec.
   package init(
     _ cluster: ClusterSpec,
     podSubnets: [String: PerFamily<CIDR>] = [:],

@@ -6,7 +6,7 @@ import Resources
 import Spec
 import Values
 
-/// Keeps NetworkManager off the interfaces of a preset, whose routes it would remove.
+/// Stops NetworkManager from managing a preset's interfaces, whose routes it would remove.
 enum UnmanagedInterfaces: Component {
   static func resources(_ context: HostContext) throws -> [StagedResource] {
     let manager = InterfaceManager.networkManager

@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// Keeps packets for pods from leaving a host outside WireGuard.
+/// Keeps traffic to pods from leaving a host outside the WireGuard tunnel.
 ///
 /// flanneld recreates the tunnel and its route at each start, and packets could leave unencrypted
 /// in between. Both a fallback route and a filter prevent that, because either can be lost:
@@ -22,8 +22,7 @@ enum WireGuardLeakFilter {
     guard applies(context), context.isWorker, let parts = network.podNetwork else { return [] }
     let exits: [String] = ["lo", parts.bridge] + parts.interfaces
     var rules: [FilterRule] = exits.map { FilterRule(exit: $0, verdict: .leave) }
-    // Service addresses are dropped too: they stay untranslated while kube-proxy has no rule for
-    // them.
+    // Service addresses are dropped too: they are not DNATed while kube-proxy has no rule for them.
     for target in [network.podCIDR, network.serviceCIDR] {
       rules.append(FilterRule(destination: target, verdict: .drop))
     }

@@ -17,7 +17,7 @@ package enum CgroupDriver: String {
     self = facts.kubeletDriver.flatMap(Self.init(rawValue:)) ?? Self.usual(facts)
   }
 
-  /// Returns systemd for cgroup version 2, whose single hierarchy it owns.
+  /// Returns the systemd driver for cgroup v2, where systemd owns the unified hierarchy.
   ///
   /// On version 1 and hybrid hosts, cgroupfs works everywhere, even in containers, where systemd
   /// may not see the controllers.

@@ -65,7 +65,7 @@ extension ContentChange {
       let lines: [ArraySlice<UInt8>] = file.split(separator: 0x0A)
       let line = lines.map { $0.starts(with: comment) ? $0.dropFirst(comment.count) : $0 }
         .first { $0.starts(with: start) }
-      // kubeadm writes text without quotes.
+      // kubeadm writes strings unquoted.
       let value = line?.dropFirst(start.count).filter { $0 != 0x22 }
       return value.map { String(decoding: $0, as: UTF8.self) }
     }

@@ -15,8 +15,8 @@ package enum KubeProxy: Component {
     context.isWorker && context.eks == nil && context.cluster.network.proxyMode != .none
   }
 
-  /// Returns the node's `removals` that must wait until a pod network has replaced kube-proxy: its
-  /// own resources, and the packages and modules that it may use.
+  /// Returns the node's `removals` that must wait until a pod network has replaced kube-proxy:
+  /// kube-proxy's own resources, and the packages and modules that it may use.
   package static func leaving(among removals: [ResourceID]) -> Set<ResourceID> {
     guard removals.contains(ResourceID(kind: Unit.kind, name: "\(name).service")) else { return [] }
     let credentials = [

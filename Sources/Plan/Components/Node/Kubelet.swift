@@ -152,7 +152,7 @@ package enum Kubelet: Component {
     }
     var labels = host.labels
     // The user may join EKS without permission to change nodes, so the kubelet sets all labels that
-    // it may.
+    // it is allowed to set.
     if context.eks != nil { labels.merge(RuntimeClasses.labels(of: host)) { own, _ in own } }
     labels.merge(context.eks?.hybrid?.nodeLabels ?? [:]) { $1 }
     labels = labels.filter { Catalog.standard.kubeletMaySet(label: $0.key) }

@@ -40,7 +40,7 @@ enum KubeletConfiguration {
     )
   }
 
-  /// Returns the domain of services in a configuration that is on a host.
+  /// Returns the cluster domain from a host's kubelet configuration.
   static func domain(in text: [UInt8]) -> String? {
     String(decoding: text, as: UTF8.self).split(separator: "\n")
       .first { $0.hasPrefix("clusterDomain:") }

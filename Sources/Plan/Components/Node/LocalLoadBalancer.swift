@@ -9,8 +9,8 @@ package import Values
 ///
 /// Clusters with several control-plane hosts and no endpoint need it.
 ///
-/// The distribution provides it. The configuration uses only features of haproxy 1.5 (CentOS 7), so
-/// that the file does not depend on the release that the first run installs.
+/// The binary comes from the distribution. The configuration uses only features of haproxy 1.5
+/// (CentOS 7), so that the file does not depend on the release that the first run installs.
 package enum LocalLoadBalancer: Component {
   package static let name = "haproxy"
 
@@ -87,7 +87,7 @@ package enum LocalLoadBalancer: Component {
     return [StagedResource(.controlPlane, .unit(Credentials().unit(unit)))]
   }
 
-  /// Lets haproxy read our files where a profile of AppArmor confines it.
+  /// Lets haproxy read our files where an AppArmor profile confines it.
   ///
   /// On SUSE, the profile comes with the package. Without AppArmor, nothing reads the file.
   private static func profile(_ context: HostContext) -> [Resource] {

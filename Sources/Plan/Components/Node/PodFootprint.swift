@@ -35,8 +35,8 @@ package enum PodFootprint: Component {
       vpcCNI: context.eks != nil && context.eks?.hybrid == nil,
       reason: "`reset` removes what pods leave behind."
     )
-    // Presets share this footprint. A separate one would be cleaned up as soon as the user takes
-    // over a preset's chart, while its network still runs.
+    // Presets share this footprint. A separate footprint would be cleaned up as soon as the user
+    // takes over a preset's chart, while its network still runs.
     for remains in context.cluster.presets.map(\.remains) {
       footprint.interfaces += remains.interfaces
       footprint.chainPrefixes += remains.chainPrefixes

@@ -106,8 +106,8 @@ package struct Rebuild: Sendable {
         packageRepair, Shell.command(["stop_units"] + units),
       ] + footprints.indices.map { "footprint_\($0)" }
       + ["discard_kubelet \(Layout.kubelet)", "discard_leases", runtime, "resume_docker"]
-      // These units are restarted here, because their stage may be over, so that no later change
-      // would.
+      // These units are restarted here, because their stage may already be over, and then no later
+      // change would restart them.
       + present([PodRoutes.unit]).map { "{ systemctl reload-or-restart \($0) || \(reload); }" }
       + balancer.map { "{ systemctl try-restart \($0) || warn 'cannot restart \($0)'; }" }
     let definitions: [String] = footprints.enumerated().map { index, footprint in

@@ -19,7 +19,7 @@ package struct ReservedResources: Sendable, Equatable {
   /// Reserves the same CPU as on EC2, and this share of memory: 25 % of the first 4 GiB, 20 % of
   /// the next 4, 10 % of the next 8, 6 % of the next 112 and 2 % of the rest, but at least 255 MiB.
   ///
-  /// Hybrid nodes reserve it. Source: aws/eks-hybrid, internal/kubelet/config.go.
+  /// Hybrid nodes use this formula. Source: aws/eks-hybrid, internal/kubelet/config.go.
   package init(cpus: Int, memoryGiB: Int) {
     milliCPU = Self.milliCPU(of: cpus)
     var rest = memoryGiB

@@ -56,7 +56,7 @@ package struct ResourceManagers: Sendable, Equatable {
     policies = ["cpu=\(cpu.last ?? "none")", "memory=\(memory.last ?? "None")"]
   }
 
-  /// Returns the lines of a field at the top of the file, without quotes and blanks.
+  /// Returns the lines of a top-level field, without quotes and whitespace.
   private static func value(of field: String, in lines: [Substring]) -> [String] {
     let rest: ArraySlice<Substring> = lines.drop { !$0.hasPrefix("\(field):") }
     guard let first = rest.first else { return [] }

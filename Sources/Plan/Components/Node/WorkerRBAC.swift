@@ -12,7 +12,7 @@ package enum WorkerRBAC {
   /// The bindings that a cluster can have; every cluster has the first.
   package static let bindingNames: [String] = ([KubeProxy.name] + daemons).map(bindingName)
 
-  /// The daemons that have a role of Kubewright.
+  /// The daemons for which Kubewright creates a ClusterRole.
   package static let daemons: [String] = [CNIType.flannel.rawValue, KubeRouter.name]
 
   package static func user(of node: String) -> String { "system:node:\(node)" }

@@ -65,7 +65,7 @@ extension HostContext {
   /// The minor of CRI-O.
   var crioMinor: Minor { host.runtime.version ?? minor }
 
-  /// The registries to search for images whose name has none; on EKS, its own registry comes first.
+  /// The registries to search for unqualified image names; on EKS, its own registry comes first.
   var imageRegistries: [String] {
     [eks.flatMap { EKSRegistry.host(in: $0.region) }].compactMap(\.self) + crio.registries
   }

@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// crio.conf in the form that a minor of CRI-O reads.
+/// crio.conf in the format that a given CRI-O minor version reads.
 ///
 /// CRI-O silently ignores unknown keys, so setting a key that the minor lacks is an internal error.
 /// Keys that are not set here have CRI-O's defaults.
@@ -180,7 +180,7 @@ struct CRIOKeys {
     document.set(String(parts.last ?? ""), in: table, to: value, reason: reason)
   }
 
-  /// The catalog's name for a key: without the name of a runtime.
+  /// The catalog's name for a key, which omits the runtime name.
   static func field(_ key: String) -> String {
     var parts = key.split(separator: ".")
     if parts.count == 4, parts.starts(with: ["runtime", "runtimes"]) { parts.remove(at: 2) }

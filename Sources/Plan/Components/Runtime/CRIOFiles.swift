@@ -12,7 +12,8 @@ package enum CRIOFiles {
 
   /// Example pod networks in packages of CRI-O.
   ///
-  /// The names of some sort before ours, and each makes a node Ready before its own network exists.
+  /// Some of their file names sort before ours, and any of them makes a node Ready before the
+  /// cluster's pod network exists.
   ///
   /// Source: contrib/cni of cri-o v1.11.0, v1.20.9, v1.36.0; the packages' file lists.
   package static let packagedNetworks = [

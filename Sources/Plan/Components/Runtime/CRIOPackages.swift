@@ -6,11 +6,11 @@ import Resources
 import Spec
 package import Values
 
-/// CRI-O's packages, and their repository with signed contents.
+/// CRI-O's packages, and their signed repository.
 package enum CRIOPackages {
   static let rpmKey = "/etc/pki/rpm-gpg/RPM-GPG-KEY-kubewright-cri-o"
   static let debKey = "/etc/apt/kubewright-cri-o.asc"
-  /// Stands for CRI-O's minor in the URL of a repository.
+  /// The placeholder for CRI-O's minor version in a repository URL.
   fileprivate static let placeholder = "MINOR"
 
   /// Returns the packages; none if the host provides CRI-O.
@@ -34,8 +34,9 @@ package enum CRIOPackages {
   /// drained.
   ///
   /// A CRI-O of another minor stops all containers when it starts. There is no such upgrade before
-  /// 1.25, when CRI-O also deletes the images, which some hosts cannot get again. Nor is there one
-  /// if the repository's URL does not depend on the minor, because it may lack the right one.
+  /// 1.25, when CRI-O also deletes the images, which some hosts cannot get again. There is none
+  /// either if the repository's URL does not depend on the minor, because it may lack the right
+  /// minor version.
   ///
   /// Source: cri-o server/server.go, wipeIfAppropriate.
   private static func upgrade(_ context: HostContext) -> PackageUpgrade? {
@@ -134,7 +135,7 @@ package enum CRIOPackages {
         throw Failure(
           .preflight,
           host: context.host.name,
-          "the signing key of the repository \(base) would come over plain HTTP",
+          "the signing key of the repository \(base) would be downloaded over plain HTTP",
           remedy: "put its text under runtime.crio.repository.key, or use an https URL"
         )
       }
@@ -179,7 +180,7 @@ package enum CRIOPackages {
 
   /// Returns the key and the source for apt.
   ///
-  /// Without a key in the spec, the host downloads that of the project. apt then accepts only
+  /// Without a key in the spec, the host downloads the project's key. apt then accepts only
   /// signatures with the fingerprint that the source names (sources.list(5), Signed-By).
   private static func aptRepository(
     at base: String,

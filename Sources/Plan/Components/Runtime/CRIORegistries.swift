@@ -11,7 +11,7 @@ import Values
 /// Source: containers-registries.conf(5); docs/crio.conf.5.md of CRI-O 1.15 to 1.36.
 struct CRIORegistries {
   private let context: HostContext
-  /// Whether mirrors have a file of their own, so that a reload is enough for them.
+  /// Whether mirrors have their own drop-in file, so that changing them needs only a reload.
   private let hasDropIn: Bool
 
   init(_ context: HostContext) {

@@ -10,7 +10,8 @@ package import Values
 package enum Containerd: Component {
   package static let name = "containerd"
 
-  /// Returns the release that a worker will run; nil if it is not known, or has another runtime.
+  /// Returns the release that a worker will run; nil if it is unknown, or the worker uses another
+  /// runtime.
   package static func release(on host: HostSpec, in cluster: ClusterSpec, facts: HostFacts)
     -> KubernetesVersion?
   {
@@ -112,7 +113,8 @@ package enum Containerd: Component {
   /// Returns the package, even if the host already has it: otherwise the next run would remove what
   /// the first one installed.
   ///
-  /// It also stays beside the project's containerd, because running pods need its shim and runc.
+  /// The package also stays installed alongside upstream containerd, because running pods need its
+  /// shim and runc.
   /// - Throws: `Failure` (`preflight`) if there is neither containerd nor a package manager.
   private static func package(_ context: HostContext) throws -> [Resource] {
     // The manifest is checked too, because a damaged containerd reports no version.

@@ -5,7 +5,7 @@ import Facts
 import Spec
 import Values
 
-/// Handlers in containerd's configuration of version 2.
+/// The runtime handlers in containerd's version 2 configuration.
 enum ContainerdHandlers {
   /// Returns the tables, indented like the rest of the file; empty if there are no handlers.
   ///

@@ -4,8 +4,8 @@ import Resources
 import Spec
 import Values
 
-/// The settings of registries for containerd, which reads them at each pull: a directory for each
-/// registry with its CA, and a hosts.toml if there are mirrors or plain HTTP.
+/// containerd's registry settings, which it reads at each pull: a directory for each registry with
+/// its CA, and a hosts.toml if there are mirrors or plain HTTP.
 ///
 /// Source: containerd docs/hosts.md; remotes/docker/config/hosts.go of 1.6.20, core/… of 2.3.4.
 enum ContainerdRegistries {

@@ -105,12 +105,12 @@ package enum Docker: Component {
     Directory(path: "/etc/docker", reason: "Docker's configuration.")
   )
 
-  /// Returns Docker's settings; nil if the user has a configuration file, which stays.
+  /// Returns Docker's settings; nil if the user has a configuration file, which is left unchanged.
   ///
-  /// The kubelet then uses its cgroup driver.
+  /// The kubelet then uses the cgroup driver from that file.
   private static func settings(_ context: HostContext) -> File? {
     guard context.facts.foreignDockerDriver == nil else { return nil }
-    // A switch has its logs in memory.
+    // A switch keeps its logs in memory.
     let logs: JSONValue =
       context.isEOS ? ["max-size": "1m", "max-file": "2"] : ["max-size": "10m", "max-file": "3"]
     let fixed: [JSONValue.Entry] = [
@@ -130,7 +130,7 @@ package enum Docker: Component {
 
   /// Returns the settings that Docker rereads on a reload.
   ///
-  /// All keys are always there, because Docker keeps the old value of a missing key.
+  /// All keys are always written, because Docker keeps the old value of a missing key.
   private static func reloaded(_ cluster: ClusterSpec) -> [JSONValue.Entry] {
     func scheme(_ name: String) -> RegistryProtocol {
       cluster.registry(named: name)?.protocol ?? .https
@@ -169,7 +169,7 @@ package enum Docker: Component {
 enum CRIDockerd {
   static let unit = "cri-docker.service"
 
-  /// - Throws: `Failure` (`artifact`) if the binary is missing, with the way to provide it.
+  /// - Throws: `Failure` (`artifact`) if the binary is missing, with instructions for providing it.
   static func resources(_ context: HostContext) throws -> [StagedResource] {
     let binaryName = try context.suppliedBinary(
       "cri-dockerd",
@@ -210,7 +210,7 @@ enum CRIDockerd {
 
 extension HostContext {
   /// Returns a binary that only the user can provide.
-  /// - Throws: `Failure` (`artifact`) if the binary is missing, with the way to provide it.
+  /// - Throws: `Failure` (`artifact`) if the binary is missing, with instructions for providing it.
   func suppliedBinary(
     _ binaryName: String,
     in directory: String = Layout.binaries,

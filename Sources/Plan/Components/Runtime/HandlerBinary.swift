@@ -53,7 +53,7 @@ struct HandlerBinary {
 
   var isGVisor: Bool { handler.type == .gvisor || shim?.name == "runsc" }
 
-  /// The file that its shim reads; nil: its default.
+  /// The configuration file that its shim reads; nil for the shim's default.
   var configuration: String? {
     handler.configuration ?? (handler.type == .gvisor ? Self.gvisorConfiguration : nil)
   }

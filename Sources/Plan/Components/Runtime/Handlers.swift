@@ -13,7 +13,7 @@ package enum Handlers: Component {
   /// The runtime of Clear Containers' packages, which Kubewright does not install.
   package static let clearContainersRuntime = "/usr/bin/cc-runtime"
 
-  /// Returns the directories below which sandboxes mount the volumes of their pods.
+  /// Returns the directories under which sandbox runtimes mount pod volumes.
   static func mountDirectories(_ context: HostContext) -> [String] {
     let hasKata = context.handlerBinaries.contains {
       $0.handler.type == .kata || $0.shim?.name == "kata"

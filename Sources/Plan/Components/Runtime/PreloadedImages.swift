@@ -146,7 +146,7 @@ package enum ShellImage {
 }
 
 extension ShellImage {
-  /// The images with busybox that Kubewright's pods work with, the best first.
+  /// The busybox images that Kubewright's pods can use, in order of preference.
   package static let usable = [delivered, published, previous].compactMap(\.self)
 
   /// Returns the best of the images that are `present`, or else the one that nodes can pull.

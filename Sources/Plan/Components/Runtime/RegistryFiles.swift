@@ -22,7 +22,7 @@ package struct RegistryFiles: Sendable, Equatable {
     self.passwords = passwords
   }
 
-  /// Whether a path on a host has settings of registries, which pulls read without a restart.
+  /// Whether a host path holds registry settings, which the runtime reads at each pull.
   package static func includes(_ path: String) -> Bool {
     [
       Layout.containerdRegistries, Layout.crioAuthorities, Layout.crioRegistries,

@@ -14,7 +14,7 @@ struct RepositoryKey: Sendable, Equatable {
   var text: String
   /// The key's owners, such as `isv:cri-o OBS Project <isv:cri-o@build.opensuse.org>`.
   private(set) var owners: [String] = []
-  /// nil: never, or unknown.
+  /// The key's expiry; nil if it never expires, or the expiry is unknown.
   private(set) var expires: Timestamp?
 
   /// Returns the keys of a text that has one or more of them, each in its own armour.
@@ -41,7 +41,7 @@ struct RepositoryKey: Sendable, Equatable {
       default: break
       }
     }
-    // An owner extends the life of a key with one more signature.
+    // An owner extends a key's validity by adding a signature.
     if let life = lives.max(), !lives.contains(0) {
       expires = Timestamp(seconds: created + life)
     }
@@ -62,7 +62,7 @@ struct RepositoryKey: Sendable, Equatable {
     return (Int(header >> 2 & 0x0F), take(Int(length), from: &rest))
   }
 
-  /// Returns the seconds for which a signature of version 4 makes the key valid; 0: for ever.
+  /// Returns the key's validity period in seconds from a version 4 signature; 0 means no expiry.
   private static func life(signedBy packet: ArraySlice<UInt8>) -> Int64? {
     guard packet.first == 4 else { return nil }
     var fields = packet.dropFirst(4)

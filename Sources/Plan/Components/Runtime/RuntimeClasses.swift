@@ -6,8 +6,8 @@ import Values
 
 /// The RuntimeClass of each handler.
 enum RuntimeClasses {
-  /// Returns one for each handler name on workers, sorted by name; none if the cluster does not
-  /// have that kind.
+  /// Returns a RuntimeClass for each handler name on workers, sorted by name; none if the cluster
+  /// does not have that kind.
   static func all(_ cluster: ClusterSpec) -> [ClusterObject] {
     let minor = cluster.kubernetes.version.minor
     let version = Catalog.standard.fact(.runtimeClassAPIVersion, at: minor)
@@ -58,7 +58,7 @@ enum RuntimeClasses {
     )
   }
 
-  /// Returns the resources that a virtual machine uses.
+  /// Returns the pod overhead of a virtual machine.
   ///
   /// Source: kata-containers tools/packaging/kata-deploy, templates/runtimeclasses.yaml.
   private static func overhead(of handler: HandlerSpec) -> [JSONValue.Entry] {

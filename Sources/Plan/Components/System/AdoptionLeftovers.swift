@@ -42,7 +42,7 @@ enum AdoptionLeftovers {
     ]
   }
 
-  /// Returns the file by which the kubelet keeps its cgroup driver; none if it has the usual one.
+  /// Returns the file that records the kubelet's cgroup driver; none if it uses the default driver.
   static func cgroupDriver(_ context: HostContext) -> [Resource] {
     let driver = CgroupDriver(context.facts)
     guard driver != CgroupDriver.usual(context.facts),

@@ -102,7 +102,7 @@ enum CertificateFiles {
     ]
   }
 
-  /// The keys with which API servers verify tokens; there are several while one replaces another.
+  /// The keys with which API servers verify tokens; there are several during a key rotation.
   static func tokenKeys(_ context: HostContext) -> Resource {
     .file(
       File(

@@ -9,8 +9,8 @@ import Values
 ///
 /// The units do not depend on the drop-ins, so running services get them without a restart.
 ///
-/// `RequiresMountsFor` follows no links, and requires only mounts that fstab or a mount unit
-/// defines. So the drop-ins name the real mount points, and only such mounts.
+/// `RequiresMountsFor` does not follow symlinks, and requires only mounts that fstab or a mount
+/// unit defines. So the drop-ins name the real mount points, and only such mounts.
 ///
 /// Source: systemd issues 8907 and 5249.
 enum DataMounts: Component {

@@ -19,10 +19,10 @@ package struct HostDisks {
     before = (recorded?.machineID == facts.machineID ? recorded?.disks : nil) ?? DataDisks()
   }
 
-  /// Reports a lost mount or link, after which a run would write to the wrong file system.
+  /// Reports a lost mount or symlink, which would make a run write to the wrong file system.
   package var loss: Failure? { now.isAccepted ? nil : lostMounts ?? lostLinks }
 
-  /// Reports mounts that hide the files with which a running service has started.
+  /// Reports mounts that were added after a service started, and that hide its files.
   package var lateMount: Failure? {
     var points: [String] = []
     var units: [String] = []
@@ -44,7 +44,7 @@ package struct HostDisks {
       host: host,
       "\(names) \(points.distinct.count == 1 ? "was" : "were") mounted after the start of "
         + Self.list(services),
-      why: "a running service keeps the files that a later mount hides",
+      why: "a running service keeps using the files that a later mount hides",
       remedy: "on the host, run `systemctl restart \(Shell.command(services))`\n"
         + "  if older pods then do not terminate, reboot the host"
     )

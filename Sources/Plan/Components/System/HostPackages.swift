@@ -89,7 +89,8 @@ enum HostPackages {
 }
 
 extension PackageManager {
-  /// Returns the package that contains a command, by its name in the manager's distributions.
+  /// Returns the name of the package that provides a command in this package manager's
+  /// distributions.
   ///
   /// If there is no package `iptables`, iptables-nft provides the name (Fedora 34, RHEL 9, Amazon
   /// Linux 2023).

@@ -9,8 +9,9 @@ import Values
 enum SELinux {
   /// Returns the resources without NoNewPrivileges in their units, if the host's policy is old.
   ///
-  /// The policy of CentOS 7 may keep such a service in init_t, which may not use the cluster's ports
-  /// and files. A unit that a host has already stays until something else in it changes.
+  /// The policy of CentOS 7 may keep such a service in init_t, which may not use the cluster's
+  /// ports and files. A unit that is already on the host is kept until something else in it
+  /// changes.
   ///
   /// Source: systemd issue 3845.
   static func allowingTransitions(in wanted: [StagedResource], on facts: HostFacts)

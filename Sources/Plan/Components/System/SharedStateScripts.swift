@@ -22,7 +22,7 @@ package enum SharedStateScripts {
   /// directories outdated.
   package static func abandon(as version: Int) -> String { library + "abandon_shared \(version)\n" }
 
-  /// Where a file is uploaded to; operators who store a version at the same time use different files.
+  /// The upload path of a file; operators who store a version at the same time use different paths.
   package static func upload(of file: Digest) -> String { "\(directory)/\(file.short).upload" }
 
   /// Prints the file of a version in Base64.

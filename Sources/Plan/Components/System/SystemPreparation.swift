@@ -25,8 +25,8 @@ package enum SystemPreparation: Component {
     return resources.staged(.prepare)
   }
 
-  /// Returns the names of all hosts and the aliases in /etc/hosts, and in the file from which
-  /// cloud-init writes it again at each boot.
+  /// Returns the entries for all host names and aliases, both in /etc/hosts and in the template
+  /// that cloud-init regenerates it from at each boot.
   private static func names(_ context: HostContext) -> [Resource] {
     var names = context.shared.names
     var aliases = context.host.system.hostAliases.map {
@@ -49,7 +49,7 @@ package enum SystemPreparation: Component {
     return [.block(names), .block(template)]
   }
 
-  /// Removes the boot script of user data when an operator takes over an EKS worker.
+  /// Removes the user data's boot script when an operator takes over an EKS worker.
   ///
   /// Otherwise the next boot would apply the spec of the user data again.
   private static func bootScript(_ context: HostContext) -> [Resource] {
@@ -67,8 +67,7 @@ package enum SystemPreparation: Component {
     ]
   }
 
-  /// Keeps systemd-networkd from deleting the routes of pods when it starts again, as after an
-  /// update.
+  /// Keeps systemd-networkd from deleting pod routes when it restarts, for example after an update.
   ///
   /// Source: networkd.conf(5), ManageForeignRoutes.
   private static func networkd(_ context: HostContext) -> [Resource] {

@@ -6,10 +6,10 @@ import Values
 /// The contents of the files that a spec names for its hosts (`ClusterSpec.namedFiles`).
 package struct UserFiles: Sendable, Equatable {
   private var contents: [String: Sensitive]
-  /// The clear text of the encrypted files.
+  /// The plaintext of the encrypted files.
   private var decrypted: [String: Sensitive]
 
-  /// `contents` are by the paths in the spec.
+  /// `contents` is keyed by the paths in the spec.
   package init(_ contents: [String: [UInt8]] = [:], decrypted: [String: [UInt8]] = [:]) {
     self.contents = contents.mapValues { Sensitive($0) }
     self.decrypted = decrypted.mapValues { Sensitive($0) }

@@ -7,12 +7,12 @@ package struct File: Sendable, Equatable {
   package enum Content: Sendable, Equatable {
     /// Plans show the text.
     case open([UInt8])
-    /// Such as private keys: plans show neither the text, nor its size or digest.
+    /// Secret contents such as private keys: plans show neither the text, nor its size or digest.
     case secret(Sensitive)
   }
   package var path: String
   package var content: Content { didSet { digest = Self.digest(of: content) } }
-  /// The digest of the contents, made once.
+  /// The digest of the contents, computed once.
   package private(set) var digest: Digest
   package var mode: FileMode
   package var owner: String

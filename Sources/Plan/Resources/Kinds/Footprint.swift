@@ -12,7 +12,7 @@ package struct Footprint: Sendable, Equatable {
   package var interfaces: [String]
   /// Directories under which `reset` unmounts everything.
   package var mountsBelow: [String]
-  /// Prefixes of iptables and ip6tables chains (`KUBE-`); rules that lead to them are included.
+  /// Prefixes of iptables and ip6tables chains (`KUBE-`); rules that jump to them are included.
   package var chainPrefixes: [String]
   /// Prefixes of the ipsets that these chains use.
   package var ipsetPrefixes: [String] = []
@@ -134,7 +134,7 @@ extension Footprint: HostResource {
     prefix == "KUBEWRIGHT-" ? ["FORWARD", "MASQ", "TUNNEL"].map { prefix + $0 } : [prefix]
   }
 
-  /// Describes what `removal` removes, one kind of thing in a line.
+  /// Describes what `removal` removes, one line for each kind of item.
   package static func listing(of entry: ManifestEntry) -> [String] {
     func line(_ key: String, _ what: String, _ end: String = "") -> [String] {
       let values = entry.values(key).map { TerminalText.escape($0) + end }

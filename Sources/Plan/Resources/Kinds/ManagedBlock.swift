@@ -7,10 +7,10 @@ package struct ManagedBlock: Sendable, Equatable {
   package let path: String
   /// The name in the markers: `# BEGIN kubewright NAME`.
   ///
-  /// It becomes part of a pattern of sed, so it has only letters, digits, dashes and spaces.
+  /// It becomes part of a sed pattern, so it has only letters, digits, dashes and spaces.
   package let label: String
   package let lines: [String]
-  /// The lines as bytes, and the fingerprint, made once.
+  /// The lines as bytes, and the fingerprint, both computed once.
   let text: [UInt8]
   package let fingerprint: Digest
   /// The shebang line, such as `#!/bin/sh`, if a missing file must be created as an executable.

@@ -6,8 +6,8 @@ package import Values
 ///
 /// Kubewright installs it if it is missing, and removes it only if Kubewright installed it and no
 /// other package needs it. The same applies to the dependencies installed with it. A package is
-/// upgraded only when the binary named in its `PackageUpgrade` is. An installation fails if it
-/// would remove one of the host's own packages.
+/// upgraded only together with the binary named in its `PackageUpgrade`. An installation fails if
+/// it would remove one of the host's own packages.
 package struct Package: Sendable, Equatable {
   package var name: String
   package var manager: String

@@ -7,8 +7,8 @@ package import Values
 package struct Sysctl: Sendable, Equatable {
   /// The key, such as `net.ipv4.ip_forward`.
   ///
-  /// A `*` matches network interfaces, which come and go. For such a key, plans compare only the
-  /// drop-in, and `reset` undoes only the drop-in.
+  /// A `*` matches network interfaces, which are created and deleted at run time. For such a key,
+  /// plans compare only the drop-in, and `reset` undoes only the drop-in.
   package var key: String
   package var value: String
   /// Whether the kernel may lack the key, because a module is missing or a container hides it.
@@ -100,7 +100,7 @@ extension Sysctl: HostResource {
 extension String {
   fileprivate var replacingSlashes: String { String(map { $0 == "/" ? "." : $0 }) }
 
-  /// The text with single blanks, because kernels separate values with tabs or blanks.
+  /// The text with whitespace collapsed, because kernels separate values with tabs or spaces.
   fileprivate var normalizedBlanks: String {
     TerminalText.escape(split { $0 == " " || $0 == "\t" }.joined(separator: " "))
   }

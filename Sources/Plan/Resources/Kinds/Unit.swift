@@ -8,7 +8,7 @@ package struct Unit: Sendable, Equatable {
   /// The files and binaries that the unit reads when it starts; changes of them require a restart.
   ///
   /// After each start, the host stores a digest of them as the unit's configuration hash. The hash
-  /// shows the next run whether an interrupted one left a restart pending.
+  /// shows the next run whether an interrupted run left a restart pending.
   package var dependsOn: [ResourceID]
   /// Files that the unit reads at startup but that its component does not list in `dependsOn`:
   /// user-provided files, and files that are about to be removed.
@@ -92,7 +92,7 @@ extension Unit: HostResource {
     return renewed.text
   }
 
-  /// Whether the unit has last started or reloaded with files that have these fingerprints.
+  /// Whether the unit was last started or reloaded with files that have these fingerprints.
   package func hasRead(_ fingerprints: [ResourceID: Digest], by configHash: UnitConfigHash) -> Bool
   {
     let before = configHash.beforeRenewals(fingerprints, of: dependsOn)

@@ -7,9 +7,9 @@ import Values
 ///
 /// Names, priorities and forms are from aws/amazon-vpc-cni-k8s v1.7 to v1.23
 /// (pkg/networkutils/network.go, names.go, iptables_connmark.go and nftables_connmark.go,
-/// cmd/routed-eni-cni-plugin/driver, cmd/aws-vpc-cni). Similar things of other software stay: rules
-/// of another form with the same priority, routing tables without a pod's rule, and routes in the
-/// plugin's tables other than an interface's gateway.
+/// cmd/routed-eni-cni-plugin/driver, cmd/aws-vpc-cni). Similar state that belongs to other software
+/// is kept: rules of another form with the same priority, routing tables without a pod's rule, and
+/// routes in the plugin's tables other than an interface's gateway.
 enum VPCCNI {
   /// The prefixes of its iptables chains; comments identify its rules in other chains.
   static let chainPrefixes = ["AWS-SNAT-CHAIN-", "AWS-CONNMARK-CHAIN-"]

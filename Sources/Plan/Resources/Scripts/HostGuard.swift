@@ -4,7 +4,7 @@ package import Values
 
 /// The identity that a script expects of the machine it runs on.
 ///
-/// An address may lead to another machine at any time, also between two scripts of a run.
+/// An address may point to a different machine at any time, even between two scripts of a run.
 package struct HostGuard: Sendable, Equatable {
   package enum Machine: Sendable, Equatable {
     /// Any machine of the cluster will do.
@@ -63,7 +63,8 @@ package struct HostGuard: Sendable, Equatable {
     return Shell.command(["recognize", owner?.hex ?? ""] + expected)
   }
 
-  /// Returns `script` behind a check of owner and identity, which takes no lock and writes nothing.
+  /// Returns `script` preceded by an owner and identity check that takes no lock and writes
+  /// nothing.
   package func checked(_ script: String) -> String {
     "(\nLC_ALL=C\n\(Self.library)\n\(check)\n) </dev/null || exit\(Self.opening)\(script)"
   }

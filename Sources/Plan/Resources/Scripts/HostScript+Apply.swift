@@ -88,14 +88,14 @@ private struct Listing {
   ) {
     for change in changes where change.action != .remove {
       guard let body = resources[change.id]?.body else { continue }
-      // A package that was there before Kubewright stays after `reset`, also if it was upgraded.
+      // A package that was there before Kubewright stays after `reset`, even if it was upgraded.
       if change.id.kind == Package.kind, change.action == .update, listed[change.id] == nil {
         continue
       }
       let fields = body.manifestFields
       if let entry = listed[change.id] {
         guard entry.plannedFields != fields else { continue }
-        // Keeps the description of the host before the installation.
+        // Preserves the fields that record the host's state before the installation.
         let known = ManifestEntry(id: entry.id, fields: fields + entry.foundFields)
         replaced.append(entry.id.token)
         lines.append("entry \(Shell.command(known.words))")

@@ -6,7 +6,8 @@ extension HostScript {
   /// Returns a script that prints the state of `resources` for `parse(observations:)`, and changes
   /// nothing.
   ///
-  /// It prints the contents only of small files that differ, unless the wanted file is secret.
+  /// It prints a file's contents only if the file is small and differs, and the desired file is not
+  /// secret.
   package static func observe(_ resources: [Resource]) -> String {
     var script = ObservationScript()
     for (index, resource) in resources.enumerated() {

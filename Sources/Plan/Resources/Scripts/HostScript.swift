@@ -9,7 +9,8 @@ package enum HostScript {
   /// EX_TEMPFAIL in sysexits(3); lock.sh has the same number.
   package static let busyExitCode: Int32 = 75
 
-  /// The exit code of a script that changed nothing because it is for another owner or machine.
+  /// The exit code of a script that changed nothing because it was meant for another owner or
+  /// machine.
   ///
   /// EX_NOPERM in sysexits(3); steps.sh and identity.sh have the same number.
   package static let foreignExitCode: Int32 = 77

@@ -2,7 +2,7 @@
 
 import Values
 
-/// A script that prints the state of resources, many of them with a single process.
+/// A script that prints the state of resources, batching many checks into one process.
 package struct ObservationScript: Sendable {
   private struct Batch {
     var function: String
@@ -83,7 +83,7 @@ extension Shell {
   /// The first statements of every script.
   static let setting = Shell.library(PackageResources.environment_sh)
 
-  /// The warnings of shellcheck that do not apply to generated scripts.
+  /// The shellcheck warnings that are suppressed in generated scripts.
   ///
   /// Quoted contents have `$`, quotes and backslashes (SC2016, SC1003, SC1111, SC1112, SC2028).
   /// Scripts call steps by name (SC2317, SC2329), and steps set variables for later ones (SC2034).

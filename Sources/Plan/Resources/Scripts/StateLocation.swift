@@ -4,8 +4,8 @@ package import Values
 
 /// The real location of a host's state directory.
 ///
-/// Some hosts lose their root file system at every reload. Their state directory is a link to a directory
-/// that survives, which may be in an image.
+/// Some hosts lose their root file system at every reload. Their state directory is a symlink to a
+/// persistent directory, which may be in a flash image.
 struct StateLocation: Equatable {
   /// The link's id; scripts create the link before the first step, and remove it after the last.
   static let linkID = ResourceID(kind: Link.kind, name: HostScript.stateDirectory)

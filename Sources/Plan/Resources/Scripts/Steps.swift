@@ -77,7 +77,7 @@ struct ChangeScript {
     trap 'echo "kubewright: the program did not arrive whole; nothing was done" >&2; exit 98' EXIT
     """
 
-  /// The script is one compound command, so that no part of it runs if it is cut off.
+  /// The script is one compound command, so that no part of it runs if it is truncated.
   var text: String {
     """
     #!/bin/sh

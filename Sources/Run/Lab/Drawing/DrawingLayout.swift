@@ -25,7 +25,7 @@ struct DrawingLayout: Equatable {
 
   /// One end of a link, at the top or the bottom of a box.
   struct Port: Equatable {
-    /// Nil at a shared segment.
+    /// Nil if the port is on a shared segment.
     var end: LinkEnd?
     var x: Int
     var y: Int

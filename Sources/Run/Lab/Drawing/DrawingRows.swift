@@ -3,7 +3,7 @@
 /// The graph of a drawing: machines and shared segments are nodes, and links are edges.
 struct DrawingGraph: Equatable {
   struct Node: Equatable {
-    /// The name of a machine or a segment; only those of segments have a space.
+    /// The name of a machine or a segment; only segment names contain a space.
     var name: String
     /// Nil for a segment.
     var machine: Machine?
@@ -107,7 +107,7 @@ struct DrawingRows: Equatable {
     }
   }
 
-  /// Returns the machine with the shortest distance to its farthest machine; the first of several.
+  /// Returns the graph's centre: the machine closest to its farthest machine; ties go to the first.
   private static func centre(of group: [String], _ neighbours: [String: [String]]) -> String {
     let scored = group.map { ($0, distances(from: $0, neighbours).values.max() ?? 0) }
     return scored.min { $0.1 < $1.1 }?.0 ?? ""

@@ -49,8 +49,8 @@ extension DockerTopologyReader {
 
   /// Reads each device's configuration.
   ///
-  /// If the file names a directory for them, a switch without a configuration is an error. docker-topo
-  /// would start it without a message.
+  /// If the file names a directory for them, a switch without a configuration is an error.
+  /// docker-topo would start the switch silently.
   mutating func readConfigurations(_ entry: Entry?, prefix: String) {
     let given = entry.flatMap { document.text(of: $0) }
     let directory = Self.path(given ?? "config", beside: document.file)

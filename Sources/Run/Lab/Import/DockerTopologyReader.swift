@@ -216,7 +216,7 @@ struct DockerTopologyReader {
     if let kind = Self.unsupportedKinds.first(where: name.contains) {
       document.error(
         at: entry,
-        "'\(spelling)' is a device of the kind \(kind) for docker-topo, which a lab does not support"
+        "'\(spelling)' is a docker-topo \(kind) device, which a lab does not support"
       )
       return nil
     }

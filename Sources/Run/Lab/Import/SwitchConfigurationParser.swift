@@ -75,7 +75,7 @@ struct SwitchConfigurationParser {
     switch (words.first, words.dropFirst().first) {
     case ("hostname", _?) where words.count == 2:
       configuration.hostname = .init(value: words[1], position: position(line, 1))
-    // An interface's own line creates its VRF.
+    // Assigning an interface to a VRF implicitly creates the VRF.
     case ("vrf", "definition"), ("vrf", "instance"): section = .ignored
     case ("interface", _?): return startInterface(line)
     case ("ip", "routing") where words.count == 2: configuration.forwardsPackets = true

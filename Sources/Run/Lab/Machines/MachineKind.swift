@@ -2,10 +2,9 @@
 
 import Values
 
-/// Everything in which containers and virtual machines differ: what they are made of, and how they
-/// boot.
+/// The differences between containers and virtual machines: how they are built, and how they boot.
 ///
-/// The rest is the same for both. A machine is a script in its own process namespace and control
+/// The rest is the same for both. A machine is a script in its own PID namespace and control
 /// groups, so it stops when that script is killed.
 protocol MachineKind: Sendable {
   /// The root file system that the machine's disk is made from.
@@ -13,13 +12,14 @@ protocol MachineKind: Sendable {
 
   var pace: MachineTimeouts { get }
 
-  /// The limit for the machine's processes on this machine, in bytes; nil for none.
+  /// The memory limit of the lab machine's processes, in bytes; nil for none.
   var memoryLimit: Int? { get }
 
-  /// Returns what this machine lacks to run the machine.
+  /// Returns the prerequisites that the local machine lacks to run this lab machine.
   func missingPrerequisites(searchPath: String) -> [MissingPrerequisite]
 
-  /// Creates what such machines share in the cache, and returns the root file system's path.
+  /// Creates the cached files that machines of this kind share, and returns the root file system's
+  /// path.
   func prepare(in cache: RootFileSystemCache, progress: LabProgress) async throws -> String
 
   /// Returns the files that the machine needs in addition to its names and accounts.
@@ -28,7 +28,7 @@ protocol MachineKind: Sendable {
   /// Creates the disk from the root file system and the seed, which are in `directory`.
   func makeDisk(in directory: MachineDirectory) async throws
 
-  /// Decides how the machine boots on this machine.
+  /// Decides how the lab machine boots on the local machine.
   func boot(_ scripts: MachineScripts, cache: RootFileSystemCache) async throws -> MachineBoot
 }
 
@@ -40,7 +40,7 @@ struct MachineBoot: Sendable, Equatable {
   var description = "starting"
 }
 
-/// How slow a machine may be.
+/// The timeouts for a machine's boot and logins.
 struct MachineTimeouts: Sendable, Equatable {
   /// How long it may take to boot or reboot, until its sshd answers.
   var boot: Duration

@@ -4,7 +4,7 @@ import Platform
 import Values
 
 /// The outermost process of a machine; if it ends, all processes of the machine end, because it is
-/// the parent of their process namespace.
+/// the parent of their PID namespace.
 ///
 /// It is identified by its ID, its start time and the kernel's boot ID, because process IDs are
 /// reused.
@@ -33,7 +33,7 @@ struct MachineProcess: Sendable, Equatable {
     return stat.start == startTime && stat.state != "Z" && stat.state != "X"
   }
 
-  /// Ends all processes of the machine at once.
+  /// Kills all processes of the machine immediately.
   func kill() {
     guard isAlive else { return }
     _ = Platform.kill(id, SIGKILL)

@@ -6,7 +6,8 @@ import Values
 extension MachineScripts {
   /// Mounts the machine's disk, and boots it again whenever it reboots.
   ///
-  /// Only the machine has these mounts, and they end with it. Its network is created at every boot.
+  /// The mounts are private to the machine, and disappear when it stops. Its network is created at
+  /// every boot.
   var container: String {
     """
     #!/bin/sh
@@ -68,8 +69,8 @@ extension MachineScripts {
       lines.append("ip -n machine route add default via \(gateway)")
     }
     lines.append("ip -n machine address add \(machine.address6)/64 dev eth0 nodad")
-    // Nobody routes IPv6 out of the lab, but hosts need a route before services can redirect packets.
-    // cloud-init fails if it has no gateway.
+    // IPv6 is not routed out of the lab, but hosts need a route before services can redirect
+    // packets. cloud-init fails if it has no gateway.
     lines.append("ip -n machine -6 route add default via fe80::1 dev eth0 onlink")
     // A network with several next hops has several routes.
     lines += machine.routes.map { "ip -n machine route append \($0.network) via \($0.nextHop)" }

@@ -12,7 +12,7 @@ struct MachineScripts: Sendable, Equatable {
   let ports: [Fabric.Port]
   let gateway: IPAddress
   let directory: MachineDirectory
-  /// Files and directories of this machine that the machine also has.
+  /// The local files and directories that are bind-mounted into the lab machine.
   var binds: [BindMount] = []
 
   /// Returns the command that runs the start script in the background.
@@ -34,7 +34,7 @@ struct MachineScripts: Sendable, Equatable {
     .appending(words)
   }
 
-  /// Joins the machine's control groups, and becomes the parent of its process namespace.
+  /// Joins the machine's control groups, and becomes the parent of its PID namespace.
   var start: String {
     """
     #!/bin/sh
@@ -51,7 +51,7 @@ struct MachineScripts: Sendable, Equatable {
   }
 }
 
-/// A file or directory of this machine that is mounted in a machine.
+/// A local file or directory that is bind-mounted into a lab machine.
 struct BindMount: Sendable, Equatable {
   var source: String
   var target: String

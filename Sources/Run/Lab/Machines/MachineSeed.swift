@@ -65,7 +65,7 @@ struct MachineSeed: Sendable {
     return files
   }
 
-  /// The names of the lab's machines, which have no name server.
+  /// The hosts file entries for the lab's machines, which have no name server.
   private var hosts: String {
     let lines =
       ["127.0.0.1 localhost", "::1 localhost ip6-localhost ip6-loopback"]

@@ -55,7 +55,7 @@ struct RootFileSystem: Sendable, Equatable {
 
   /// The command prefix for running the system's binaries.
   ///
-  /// With its own mount and process namespaces, it leaves no mounts or processes if it is killed.
+  /// With its own mount and PID namespaces, it leaves no mounts or processes if it is killed.
   var isolation: [String] {
     let words = [
       "unshare", "--mount", "--propagation=private", "--pid", "--fork", "--kill-child",

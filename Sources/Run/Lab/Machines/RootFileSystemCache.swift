@@ -60,7 +60,7 @@ struct RootFileSystemCache: Sendable {
           _ = await Task { try? await removal.outcome() }.value
           throw error
         }
-        // The files must be on the disk before the rename is.
+        // The files must be synced to disk before the rename.
         try await LocalCommand("sync", "-f", target).run("write \(target) to the disk")
         try await LocalCommand("mv", "-T", target, path).run("move \(target) to \(path)")
       }
@@ -81,7 +81,7 @@ struct RootFileSystemCache: Sendable {
       "apt-config", "dump", "--format", "%v", "Acquire::http::Proxy",
     ])
     .outcome().output
-    // The log has both outputs in their order.
+    // The log interleaves standard output and standard error.
     try await run(
       LocalCommand(
         ["sh", "-c", #"exec "$@" >&2"#, "sh"] + command.words,

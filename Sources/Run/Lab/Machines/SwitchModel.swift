@@ -2,9 +2,9 @@
 
 import Values
 
-/// The generation of EOS that a lab's switch imitates; its architecture decides.
+/// The generation of EOS that a lab's switch imitates, which depends on its architecture.
 ///
-/// Both have a packet filter that drops by default, and a Docker that does not start by itself.
+/// Both have a default-deny packet filter, and Docker does not start automatically.
 enum SwitchModel: Sendable {
   /// 32 bits, with the systemd commands of Fedora 18 and a FAT flash.
   case of2018
@@ -24,7 +24,8 @@ enum SwitchModel: Sendable {
 
   /// The command that formats flash, and the space that EOS's own images leave there.
   ///
-  /// The kernel of a lab may lack vfat. exFAT with FUSE has no owners, links or holes either.
+  /// The kernel of a lab may lack vfat. exFAT with FUSE has no owners, links or sparse files
+  /// either.
   /// Source of the sizes: `dir flash:` in networktocode/ntc-templates, `df` in aristanetworks/anta.
   var flash: (formatter: String, mebibytes: Int) {
     switch self {

@@ -3,8 +3,8 @@
 import Platform
 import Values
 
-/// The mounts with which the operator can use Kubewright on a machine of the lab: this binary, the
-/// topology's directory with the cluster's spec, keys and state, and the cache.
+/// The mounts that let the operator run Kubewright on a lab machine: this binary, the topology's
+/// directory with the cluster's spec, keys and state, and the cache.
 struct OperatorMounts: Sendable, Equatable {
   /// The directory of the binary on the machine.
   static let directory = "/opt/kubewright"

@@ -8,7 +8,7 @@ struct RoutingFiles: Sendable, Equatable {
   let ospf: OSPF
   /// The subnets of a switch's interfaces and static routes; nil for a Linux router.
   ///
-  /// EOS announces only what its configuration has. FRR would announce any bridge.
+  /// EOS advertises only the subnets in its configuration. FRR would advertise any bridge's subnet.
   var configured: [CIDR]?
 
   private var networks: [OSPF.Network] {
@@ -21,7 +21,7 @@ struct RoutingFiles: Sendable, Equatable {
 
   /// `/etc/frr/frr.conf`.
   ///
-  /// Only interfaces with a cable look for neighbours. All others are passive, also those that
+  /// Only interfaces with a cable look for neighbours. All others are passive, including those that
   /// appear later, so FRR sends no OSPF packets to pods.
   var configuration: String {
     var lines = [

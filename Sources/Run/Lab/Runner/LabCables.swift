@@ -9,7 +9,7 @@ package struct LabCables: Sendable {
 
   package init(lab: LabContext) { self.lab = lab }
 
-  /// Cuts the cable at `HOST:INTERFACE`: both ends lose their carrier, also after a reboot.
+  /// Cuts the cable at `HOST:INTERFACE`: both ends lose their carrier, even after a reboot.
   ///
   /// On a segment of more than two machines, only this end is disconnected.
   /// - Throws: `Failure`: `invalidInput` if the topology has no such end, `state` if the lab is not
@@ -49,7 +49,7 @@ package struct LabCables: Sendable {
         if isCut { try TextFile.write("", to: file) } else { unlink(file) }
         let machine = try lab.machine(end.machine)
         let port = lab.fabric.ports(of: machine).first { $0.interface == end.interface }
-        // A stopped machine has no port. It will find the file when it boots.
+        // A stopped machine has no port. It reads the marker file when it boots.
         if let port, MachineProcess(at: lab.directory.directory(of: end.machine))?.isAlive == true {
           try await LocalCommand([
             "ip", "-n", lab.names.lab, "link", "set", "dev", port.name, isCut ? "down" : "up",

@@ -80,7 +80,7 @@ struct MachineDirectory: Sendable, Equatable {
   var machineScript: String { path + "/machine" }
   /// `PID STARTTIME BOOT_ID`, see `MachineProcess`.
   var process: String { path + "/process" }
-  /// When its init was last started, in seconds since 1970.
+  /// The time that the machine's init last started, in seconds since 1970.
   var booted: String { path + "/booted" }
   /// The machine's control groups, one on each line.
   var controlGroups: String { path + "/control-groups" }

@@ -9,7 +9,7 @@ package struct LabRunner: Sendable {
 
   package init(lab: LabContext) { self.lab = lab }
 
-  /// With hundreds of hosts that start at the same time, none would answer before its deadline.
+  /// The maximum number of hosts that start concurrently; with hundreds, all would time out.
   private static let startsAtOnce = 16
 
   private var keys: LabKeys { LabKeys(lab: lab) }
@@ -80,7 +80,8 @@ package struct LabRunner: Sendable {
         input: Fabric.removalScript(lab: lab.names.lab)
       )
       controlGroups.removeParents()
-      // Nothing should be mounted below. If something is, its files must not be deleted.
+      // Nothing should be mounted under the directory. If something is, its files must not be
+      // deleted.
       try await LocalCommand(
         "rm",
         "-rf",
@@ -156,7 +157,7 @@ package struct LabRunner: Sendable {
       )
     }
     try await step("rebooting", host: host, lab.progress) {
-      // The connection may end before the answer.
+      // The connection may close before the command returns.
       _ = try await lab.shell.command(["systemctl", "reboot"], on: machine).outcome()
       try await starter.wait(for: machine) {
         let boot = try await lab.shell.bootID(machine)

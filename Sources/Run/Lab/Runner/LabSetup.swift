@@ -53,7 +53,7 @@ package struct LabSetup: Sendable {
   }
 
   /// Loads the kernel modules and raises the limits that containers need, and checks this machine.
-  /// - Returns: a warning for each difference with which hosts still start.
+  /// - Returns: a warning for each problem that does not keep hosts from starting.
   /// - Throws: `Failure` (`preflight`) if hosts cannot start here.
   package func prepareMachine() async throws -> [String] {
     guard lab.topology.machines.contains(where: { $0.system != .vm }) else { return [] }
@@ -69,7 +69,8 @@ package struct LabSetup: Sendable {
     return outcome.output.split(separator: "\n").map(String.init)
   }
 
-  /// Waits up to two minutes for another apt, which `apt-get update` itself does not do.
+  /// Waits up to two minutes for another process's apt lock, which `apt-get update` itself does not
+  /// do.
   private static func updatePackageLists() async throws {
     let wait = ContinuousClock.now + .seconds(120)
     while true {

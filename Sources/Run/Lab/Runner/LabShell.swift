@@ -10,7 +10,7 @@ struct LabShell: Sendable, Equatable {
 
   /// Returns the ssh command that runs `command` as root on `machine`, with every word unchanged.
   ///
-  /// `timeout` is how many seconds sshd may take to answer: on a busy machine, several.
+  /// `timeout` is how many seconds sshd may take to answer, which can be several on a busy machine.
   func command(
     _ command: [String],
     on machine: Machine,

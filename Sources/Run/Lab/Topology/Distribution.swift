@@ -13,7 +13,7 @@ package enum Distribution: String, Sendable, CaseIterable {
     }
   }
 
-  /// The parts of the archive that have what a node needs.
+  /// The archive components that contain the packages a node needs.
   var components: [String] {
     switch self {
     case .debian: ["main"]
@@ -21,7 +21,7 @@ package enum Distribution: String, Sendable, CaseIterable {
     }
   }
 
-  /// The keys of the archive, in Debian and in Ubuntu.
+  /// The path of the archive keyring, in both Debian and Ubuntu.
   var keyring: String { "/usr/share/keyrings/\(rawValue)-archive-keyring.gpg" }
 
   /// The package that has `keyring`.

@@ -11,7 +11,7 @@ package struct Machine: Sendable, Equatable {
     /// A fake of Arista EOS: `admin` logs in and has sudo, there is no package manager, and only
     /// /mnt/flash survives a reboot. `SwitchModel` has the details.
     case eos
-    /// A host on which nothing runs but sshd, so that hundreds fit on one machine.
+    /// A host that runs only sshd, so that hundreds fit on one machine.
     ///
     /// A stub of `systemctl` records which units would run.
     case sshd
@@ -21,7 +21,7 @@ package struct Machine: Sendable, Equatable {
   }
 
   package var name: String
-  /// Its host name; the configuration of a switch may set another one than the topology.
+  /// Its host name; the configuration of a switch may override the topology's name.
   package var hostname: String
   /// Its address on the management network.
   package var address: IPAddress
@@ -89,7 +89,7 @@ package struct StaticRoute: Sendable, Hashable {
 
 /// A machine's settings for OSPF version 2 (RFC 2328).
 package struct OSPF: Sendable, Equatable {
-  /// Enables OSPF on all interfaces with an address in `prefix`, also on later ones.
+  /// Enables OSPF on all interfaces with an address in `prefix`, including interfaces added later.
   package struct Network: Sendable, Hashable {
     package var prefix: CIDR
     /// In dotted form.

@@ -2,8 +2,8 @@
 
 /// Rules for the names of machines, interfaces, packages and releases.
 enum NameRules {
-  /// systemd-nspawn's name for a machine contains the lab's name and this one, and has at most 64
-  /// bytes (HOST_NAME_MAX).
+  /// systemd-nspawn's name for a machine contains the lab's name and the host name, and has at most
+  /// 64 bytes (HOST_NAME_MAX).
   static let longestHost = 47
   /// IFNAMSIZ without the terminating zero.
   static let longestInterface = 15

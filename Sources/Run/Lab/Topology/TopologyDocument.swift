@@ -144,7 +144,7 @@ struct TopologyDocument {
     return text
   }
 
-  /// Returns the value that `parse` makes of the text; nil is an error that says what was
+  /// Parses the text with `parse`; if that returns nil, reports an error that says what was
   /// `expected`.
   mutating func value<Value>(
     of entry: Entry,

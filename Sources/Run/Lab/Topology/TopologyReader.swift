@@ -38,7 +38,7 @@ struct TopologyReader {
   /// The first automatic address, as an offset in the management network.
   private static let firstOffset: UInt32 = 11
 
-  /// The systems of hosts; switches need a file of docker-topo.
+  /// The `system` values that hosts can have; switches need a docker-topo file.
   private static let systems = [Machine.System.linux, .sshd, .vm].map {
     (name: $0.rawValue, value: $0)
   }
@@ -47,7 +47,7 @@ struct TopologyReader {
 
   var document: TopologyDocument
   private var rules = TopologyRules()
-  /// Whether the userland of all hosts names a release.
+  /// Whether the shared userland sets a release.
   private var namesRelease = false
 
   init(document: TopologyDocument) {

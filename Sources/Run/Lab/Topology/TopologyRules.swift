@@ -6,10 +6,10 @@ import Values
 struct TopologyRules {
   private var machines: Set<String> = []
   private var interfaces: Set<String> = []
-  /// The users of the addresses.
+  /// The owner of each address.
   private var owners: [IPAddress: String] = [:]
 
-  /// Each `claim` returns why it is rejected; nil if it is not.
+  /// Each `claim` returns the reason for rejecting the claim; nil if it is accepted.
   mutating func claim(machine: String) -> String? {
     machines.insert(machine).inserted ? nil : "the name '\(machine)' is used by an earlier host"
   }
@@ -67,7 +67,7 @@ struct TopologyRules {
     return nil
   }
 
-  /// Returns why the ends of a link do not fit together; nil if they do.
+  /// Returns why the ends of a link are incompatible; nil if they are compatible.
   static func problem(of link: NetworkLink) -> String? {
     var machines: Set<String> = []
     for end in link.ends where !machines.insert(end.machine).inserted {

@@ -17,7 +17,7 @@ extension TopologyDocument {
   }
 
   mutating func architecture(_ entry: Entry) -> Architecture? {
-    // 32-bit x86 has a name in Go and another one in Debian.
+    // 32-bit x86 has different names in Go and in Debian.
     oneOf(
       [("amd64", .amd64), ("386", .x86), ("i386", .x86), ("arm64", .arm64), ("arm", .arm)],
       entry,
@@ -77,7 +77,7 @@ extension TopologyDocument {
     managementPrefixes.contains(network.prefix)
       ? nil
       : (
-        "a management network cannot have the length /\(network.prefix)",
+        "a management network cannot have the prefix length /\(network.prefix)",
         ["/\(managementPrefixes.lowerBound)", "/\(managementPrefixes.upperBound)"]
       )
   }
@@ -103,7 +103,7 @@ extension TopologyDocument {
     }
   }
 
-  /// Returns a mapping's fields, which are copied to the cluster's spec; those that the lab writes
+  /// Returns a mapping's fields, which are copied to the cluster's spec; fields that the lab sets
   /// itself are errors.
   mutating func specFields(_ entry: Entry, without written: [String]) -> [SpecField] {
     var fields: [SpecField] = []
@@ -126,7 +126,7 @@ extension TopologyDocument {
 
 /// Amounts of memory as Kubernetes writes them: 512Mi, 2Gi, 2G, or bytes.
 enum MemoryAmount {
-  /// systemd and sshd alone need about half of this.
+  /// The minimum; systemd and sshd alone need about half of this.
   private static let least = 64 << 20
 
   static func parse(_ text: String) -> Int? {

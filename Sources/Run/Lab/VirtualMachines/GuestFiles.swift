@@ -11,7 +11,8 @@ struct GuestFiles: Sendable {
   var all: [MachineSeed.File] {
     [
       .init(path: "etc/fstab", text: "/dev/vda / ext4 defaults 0 0\n/dev/vdb none swap sw 0 0\n"),
-      // Only this machine's script serves there, and apt has checked Debian's signatures before.
+      // Only the lab's own script serves that address, and apt has already checked Debian's
+      // signatures.
       .init(
         path: "etc/apt/sources.list",
         text: "deb [trusted=yes] http://[\(machine.packageServer)]/ ./\n"
@@ -34,12 +35,12 @@ struct GuestFiles: Sendable {
 
   /// The default routes that services need.
   ///
-  /// Nobody has the addresses of these gateways, so packets cannot leave the lab, even if this
-  /// machine is a router.
+  /// The gateway addresses are not assigned to any machine, so packets cannot leave the lab, even
+  /// if this machine is a router.
   private var managementSettings: [String] {
     [
       "Address=\(machine.address6)/64", "Gateway=\(management.base)", "Gateway=fe80::1", "",
-      // Programs that look for a cloud's metadata fail at once.
+      // Requests to a cloud metadata service fail immediately.
       "[Route]", "Destination=169.254.169.254/32", "Type=unreachable",
     ]
   }

@@ -23,7 +23,7 @@ struct PackageRepository: Sendable, Equatable {
 
   func path(in cache: RootFileSystemCache) -> String { "\(cache.directory)/\(key)" }
 
-  /// Downloads the packages, unless the cache has them; it must have the root file system.
+  /// Downloads the packages, unless they are cached; the root file system must already be cached.
   /// - Throws: `Failure` (`step`) with apt's last lines.
   func make(in cache: RootFileSystemCache, progress: LabProgress) async throws {
     let what = "downloading packages for virtual machines"

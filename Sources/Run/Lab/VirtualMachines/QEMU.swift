@@ -10,7 +10,7 @@ struct QEMU: Sendable, Equatable {
     case emulation = "software emulation"
   }
 
-  /// The machine that QEMU provides for an architecture.
+  /// The QEMU machine type for an architecture.
   struct Board: Sendable, Equatable {
     var architecture: Architecture
     var binary: String
@@ -83,7 +83,7 @@ extension QEMU.Board {
     self = board
   }
 
-  /// Returns the command that boots the kernel with the arguments `kernel`, and ends at a reboot.
+  /// Returns the command that boots the kernel with the arguments `kernel`, and exits on reboot.
   fileprivate func words(
     _ accelerator: QEMU.Accelerator,
     memory: Int,
