@@ -10,7 +10,7 @@ package enum EngineEvent: Sendable {
   case hostDone(phase: String, host: String)
   /// A plan that runs without a confirmation prompt, and that the user has not seen yet.
   case follows(ClusterPlan)
-  /// `steps` is how many `stepDone` follow on hosts.
+  /// `steps` is the number of `stepDone` events that follow for these hosts.
   case stageBegan(Stage, hosts: [String], steps: Int)
   case turnBegan(BatchPosition)
   /// A removal begins on hosts, with this many steps.

@@ -14,7 +14,8 @@ package struct ApplyOperation: Sendable {
   package typealias Consent = @Sendable (ClusterPlan) async throws -> Bool
 
   package enum Outcome: Sendable {
-    /// Everything matched the spec already; `checks` are those that an earlier run did not pass.
+    /// Everything matched the spec already; `checks` are the checks that an earlier run did not
+    /// pass.
     case unchanged(ClusterPlan, checks: [Check], RunLeftovers)
     case declined
     /// `checks` is empty if they were not wanted, or if the cluster still waits for a pod network.
@@ -59,7 +60,7 @@ package struct ApplyOperation: Sendable {
     self.approval = approval
   }
 
-  /// The run also discards the state of the workers `rebuilds`.
+  /// The run also discards the state of the workers in `rebuilds`.
   package func run(rebuilding rebuilds: [String] = []) async throws -> Outcome {
     try session.requireWorkers(toRebuild: rebuilds)
     if intent == .up { await approval.begin(with: try? await ReferencedFiles(of: session.cluster)) }

@@ -9,7 +9,7 @@ import Platform
 import Spec
 package import Values
 
-/// Asks the spec's sources and registries whether they have everything that its hosts need.
+/// Checks that the spec's sources and registries have everything that its hosts need.
 package struct ArtifactCheckOperation: Sendable {
   private let session: ClusterSession
 
@@ -21,8 +21,8 @@ package struct ArtifactCheckOperation: Sendable {
 
   /// Returns the state of each file and image.
   ///
-  /// Without `architectures`, it checks those of the hosts that the last run found, or else all
-  /// that the projects publish.
+  /// Without `architectures`, it checks the host architectures that the last run found, or else all
+  /// architectures that the projects publish.
   /// - Throws: `Failure` if a file of the spec or a bundle cannot be read.
   package func run(_ architectures: [Architecture]) async throws -> [Availability] {
     var wanted = Set(architectures)
@@ -65,7 +65,7 @@ package struct ArtifactCheckOperation: Sendable {
 
 extension ClusterSpec {
   /// Returns the mirrors of each registry of the spec, and then the registry itself.
-  /// - Throws: `Failures` (`invalidInput`) if a password or an authority cannot be read.
+  /// - Throws: `Failures` (`invalidInput`) if a password or a CA certificate cannot be read.
   func registryEndpoints(decryptingInto directory: PrivateDirectory) throws -> [String:
     [RegistryEndpoint]]
   {

@@ -12,7 +12,7 @@ import Releases
 import Spec
 package import Values
 
-/// Writes one file with everything that the spec's hosts need, for places without a network.
+/// Writes one file with everything that the spec's hosts need, for air-gapped sites.
 package struct BundleOperation: Sendable {
   private let session: ClusterSession
 
@@ -24,7 +24,7 @@ package struct BundleOperation: Sendable {
 
   /// Returns the images that no source has, which hosts would have to pull.
   ///
-  /// Without `architectures`, the bundle is for those of the hosts that the last run found.
+  /// Without `architectures`, the bundle covers the host architectures that the last run found.
   /// - Throws: `Failure` (`artifact`) if a binary is missing.
   package func run(
     _ architectures: [Architecture],
@@ -64,7 +64,8 @@ package struct BundleOperation: Sendable {
     for chart in charts {
       if let archive = chart.spec.archive { others[archive.member] = chart.path }
     }
-    // Include Helm for the hosts' platforms too: at the air-gapped site, Kubewright may run on one.
+    // Include Helm for the hosts' platforms too: at the air-gapped site, Kubewright may run on a
+    // host.
     let machines = architectures.map { OperatorMachine(system: .linux, architecture: $0) }
     for machine in Set(machines + [.current]) where !charts.isEmpty {
       do {
@@ -86,7 +87,7 @@ package struct BundleOperation: Sendable {
 }
 
 extension ClusterSpec {
-  /// Returns the images that every node needs, except those that come as one of `archives`.
+  /// Returns the images that every node needs, except the images that `archives` provide.
   func nodeImages(besides archives: Set<ArtifactName>) -> [String] {
     [
       (ArtifactName.pause, Catalog.standard.fact(.pauseImage, at: kubernetes.version.minor)),

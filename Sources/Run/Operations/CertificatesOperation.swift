@@ -20,7 +20,7 @@ package struct CertificateStatus: Codable, Sendable {
   package var name: String
   package var signedBy: String
   package var daysLeft: Int
-  /// The number of days after which `up` renews it, less than zero if that is overdue; nil for CAs.
+  /// The number of days until `up` renews it, negative if the renewal is overdue; nil for CAs.
   package var daysToRenewal: Int?
   /// Whether commands already use a renewed admin certificate, so only old kubeconfigs need this
   /// one.
@@ -91,7 +91,7 @@ package struct CertificatesOperation: Sendable {
     self.session = session
   }
 
-  /// Returns the rotation that issues certificates again; all without `names`.
+  /// Returns the rotation that reissues the named certificates, or all if `names` is empty.
   /// - Throws: `Failure` (`invalidInput`) for an unknown name, and for a CA without a key.
   package func renewal(of names: [String]) async throws -> Rotation {
     let leaves = PKIProfile.leaves(for: session.cluster).map(\.name)
@@ -106,7 +106,7 @@ package struct CertificatesOperation: Sendable {
     if let unknown = names.first(where: { name in !leaves.contains { "\($0)" == name } }) {
       throw Failure(
         .invalidInput,
-        "there is no certificate '\(unknown)' that expires within years",
+        "there is no leaf certificate '\(unknown)'",
         remedy: "see `kubewright certs list`; `kubewright certs rotate-ca` replaces a CA"
       )
     }

@@ -8,7 +8,7 @@ package struct ClusterReport: Sendable {
   /// Hosts with the same function, and their connection to the next group.
   package struct Group: Sendable {
     package var title: String
-    /// Names of hosts, or of what Kubewright does not manage.
+    /// Names of hosts, or of components that Kubewright does not manage.
     package var members: [String]
     /// `TCP 6443`: how they reach the next group.
     package var connection: String?
@@ -17,9 +17,9 @@ package struct ClusterReport: Sendable {
   /// A command that has run steps.
   package struct Run: Sendable {
     package enum Result: Sendable, Equatable {
-      /// The command's last line.
+      /// The command's last line of output.
       case succeeded(String)
-      /// The command's last line, or the step that failed.
+      /// The command's last line of output, or the step that failed.
       case failed(String)
       /// The command was killed or still runs, or it is from a version that recorded no results.
       case unknown(completedSteps: Bool)

@@ -21,7 +21,7 @@ extension ClusterSession {
   /// It locks the state directory, and then the hosts that have shared state. At the end it uploads
   /// the changed state to those hosts. A nested call reuses the locks of the outer one.
   ///
-  /// Without `createsState`, a missing state directory stays missing until `createState`. With
+  /// Without `createsState`, a missing state directory is not created until `createState`. With
   /// `readsFirst`, `body` starts without waiting for the lock on previous control plane hosts, and
   /// must call `confirmLock` before it writes.
   /// - Throws: `Failure` (`locked`) if another run has a lock; the errors of `body`.
@@ -57,7 +57,8 @@ extension ClusterSession {
     return try outcome.get()
   }
 
-  /// Reports a new version of the shared state; `exclusively` reports only its last one, at its end.
+  /// Reports a new version of the shared state; inside `exclusively`, only the last version is
+  /// reported, at the end.
   func announce(storedVersion version: Int) async {
     guard let claim = Self.claim else {
       return await events(.note("stored version \(version) of the shared state"))

@@ -16,13 +16,13 @@ package struct ClusterSession: Sendable {
   package private(set) var fleet: Fleet
   package private(set) var stateReader: StateReader
   package let events: EventSink
-  /// Raises the time limits of the checks, as it does those of the fleet's connections.
+  /// Raises the timeouts of the checks, as it does for the fleet's connections.
   package let minimumTimeout: MinimumTimeout
   let addresses: HostAddresses
   /// The fingerprint of each SSH host key that this session trusts on first use, by host name.
   let newHostKeys: [String: String]
 
-  /// Runs `body` with a session, and closes its connections however `body` ends.
+  /// Runs `body` with a session, and closes its connections whether `body` returns or throws.
   ///
   /// If the spec of an EKS cluster names no Kubernetes release, this chooses one, unless `needsRelease`
   /// is false. The connections that `fleet` returns open at first use. `inputs` is nil outside

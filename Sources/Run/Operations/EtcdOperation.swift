@@ -7,7 +7,7 @@ package import Planner
 import Spec
 import Values
 
-/// A member of etcd, as `kubewright etcd members` shows it.
+/// An etcd member, as `kubewright etcd members` shows it.
 package struct EtcdMemberStatus: Codable, Sendable {
   package var host: String
   /// `leader`, `follower`, `leader, out of space (alarm NOSPACE)`, or why it does not answer.
@@ -25,7 +25,7 @@ package struct StoredSnapshot: Codable, Sendable {
   package var size: Int
 }
 
-/// Reads the state of etcd's members and their snapshots, makes new ones, and frees space.
+/// Reads the state of etcd's members and their snapshots, takes snapshots, and frees space.
 package struct EtcdOperation: Sendable {
   private let session: ClusterSession
 
@@ -63,7 +63,7 @@ package struct EtcdOperation: Sendable {
     }
   }
 
-  /// Defragments the members and heals a full database, unless `agrees` throws.
+  /// Defragments the members and recovers a full database, unless `agrees` throws.
   /// - Throws: `Failure` if etcd would lose its quorum; `Failures` if a member was left out.
   package func defragment(
     timeout: Duration,
@@ -129,7 +129,7 @@ package struct EtcdOperation: Sendable {
     try requireAll(lists)
   }
 
-  /// Makes a snapshot on every member's host, and copies it as the spec says.
+  /// Takes a snapshot on every member's host, and copies it as the spec configures.
   package func save() async throws {
     let spec = session.cluster.etcd.snapshots
     // Upload the shared state first, so that a copy made after a rotation has the latest record.

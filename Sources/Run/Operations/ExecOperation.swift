@@ -54,14 +54,15 @@ package struct ExecOperation: Sendable {
       throw Failure(
         .invalidInput,
         "no host matches all of the names, groups and roles",
-        remedy: "leave one of them out"
+        remedy: "remove one of these filters"
       )
     }
   }
 
-  /// Runs `words` as root; a single word is a command line of the shell.
+  /// Runs `words` as root; a single word is run as a shell command line.
   ///
-  /// `onLine` gets each line of standard output, and `onEnd` each outcome, as soon as it is there.
+  /// `onLine` receives each line of standard output, and `onEnd` each outcome, as soon as it is
+  /// available.
   package func run(
     _ words: [String],
     isSerial: Bool,

@@ -12,10 +12,10 @@ package struct ExplainOperation: Sendable {
     self.session = session
   }
 
-  /// Returns the answer in lines.
+  /// Returns the lines of the explanation.
   ///
-  /// `subject` is a path, a flag, a field, or a resource as a plan names it. `facts` are used if the
-  /// state directory has none of the host.
+  /// `subject` is a path, a flag, a field, or a resource as a plan names it. `facts` are used if
+  /// the state directory has no facts for the host.
   package func run(_ subject: String, on host: String, facts: HostFacts?) async throws -> [String] {
     try session.requireHosts([host])
     let contexts = try await session.stateReader.draft(of: [host], given: facts).contexts

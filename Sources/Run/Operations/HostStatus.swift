@@ -14,8 +14,8 @@ package struct HostStatus: Encodable, Sendable {
   package var roles: [String]
   /// The state of each unit (`active`, `failed`, …); empty if the host does not answer.
   ///
-  /// etcd's state also shows if it is full, nearly full, or in another cluster. The service that
-  /// makes snapshots of etcd is listed only if it failed.
+  /// etcd's state also shows if it is full, nearly full, or in another cluster. The etcd snapshot
+  /// service is listed only if it failed.
   package var units: [String: String]
   package var node: NodeStatus?
   /// Why the host does not answer.
@@ -23,8 +23,8 @@ package struct HostStatus: Encodable, Sendable {
   package var worker: Bool
   /// Why the host needs a reboot; nil if it needs none.
   package var rebootReasons: [String]?
-  /// When its newest snapshot of etcd was made, in seconds since 1970; 0 if it has none, and nil
-  /// if the host keeps no snapshots.
+  /// The time of its newest etcd snapshot, in seconds since 1970; 0 if it has none, and nil if the
+  /// host keeps no snapshots.
   package var snapshotTime: Int64?
   /// The findings of the host and of the cluster as a whole.
   package var findings: [Finding] = []

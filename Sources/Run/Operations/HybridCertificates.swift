@@ -10,7 +10,7 @@ package import Foundation
 #endif
 
 extension [CertificateStatus] {
-  /// Reads the certificates that users made for hybrid nodes, as far as this machine has them.
+  /// Reads the user-supplied certificates of hybrid nodes that are available on this machine.
   package init(ofHybridNodes cluster: ClusterSpec, now: Date = Date()) {
     guard let directory = cluster.controlPlane.eks?.hybrid?.certificates else {
       self = []

@@ -8,7 +8,8 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Tells which entries of kubectl's files belong to one cluster, and which name it can have there.
+/// Determines which kubeconfig entries belong to a cluster, and which entry name the cluster can
+/// use.
 struct KubeconfigEntries {
   /// The name of the extension in which a cluster's entry records its state directory.
   private static let mark = "kubewright"

@@ -13,7 +13,8 @@ import Foundation
 /// The file in which kubectl looks for clusters.
 package struct KubeconfigFile: Sendable {
   package let path: String
-  /// The other files of `KUBECONFIG`; an entry in the first file shadows theirs of the same name.
+  /// The other files in `KUBECONFIG`; an entry in the first file shadows their entries of the same
+  /// name.
   private let others: [String]
   /// The absolute path of the cluster's state directory.
   private let state: String
@@ -61,7 +62,7 @@ package struct KubeconfigFile: Sendable {
     return name
   }
 
-  /// Removes the cluster, the user and the context that `add` made of `kubeconfig`.
+  /// Removes the cluster, the user and the context that `add` created from `kubeconfig`.
   ///
   /// - Returns: their name; nil if the cluster was not there.
   /// - Throws: `Failure` if the file cannot be understood or written. It is unchanged then.

@@ -68,7 +68,7 @@ package struct KubeconfigOperation: Sendable {
 
   /// Returns a kubeconfig without credentials, with which kubectl logs in at the OIDC provider.
   ///
-  /// Without an `issuer`, that is the first one of the spec.
+  /// Without an `issuer`, it uses the first provider in the spec.
   package func runForOIDC(issuer: String?, scopes: [String]) async throws -> Sensitive {
     let cluster = session.cluster
     let providers = cluster.controlPlane.oidc
@@ -100,7 +100,7 @@ extension ClusterSession {
       throw Failure(
         .invalidInput,
         "Amazon EKS keeps the keys of \(cluster.name)",
-        remedy: "give people access with an access entry of EKS"
+        remedy: "give people access with an EKS access entry"
       )
     }
     guard try state.wasApplied || state.etcd().isFormed else {

@@ -5,7 +5,7 @@ package import Planner
 import Spec
 import Values
 
-/// Updates and reboots hosts one after the other, and applies no edit of the spec.
+/// Updates and reboots hosts one after the other, without applying spec changes.
 package struct RebootOperation: Sendable {
   private let session: ClusterSession
   private let request: RebootRequest

@@ -24,7 +24,8 @@ package struct RenderOperation: Sendable {
     self.directory = directory
   }
 
-  /// The encrypted files whose secrets hosts get; with any, the output has no secret and no script.
+  /// The encrypted files whose secrets are installed on hosts; if there are any, the output omits
+  /// secrets and scripts.
   package var encryptedFiles: [String] {
     let cluster = session.cluster
     var paths = cluster.namedFiles.filter { $0.use != .copiedAsItIs }.map(\.path)
@@ -40,7 +41,7 @@ package struct RenderOperation: Sendable {
   /// Writes the script that changes each host, and its files unless `isScriptOnly`.
   ///
   /// `facts` are used for hosts whose facts are not recorded; without them these hosts are contacted.
-  /// If the state directory has the cluster's keys, it also keeps new ones for `up`.
+  /// If the state directory has the cluster's keys, newly generated keys are also saved for `up`.
   ///
   /// - Returns: the number of hosts, and whether the CAs were made for this output only.
   /// - Throws: `Failure` if something cannot be rendered or written.

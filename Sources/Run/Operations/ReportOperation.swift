@@ -14,7 +14,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Collects the state of a cluster for people who look after it.
+/// Collects the state of a cluster for its administrators.
 package struct ReportOperation: Sendable {
   private let session: ClusterSession
 

@@ -7,7 +7,8 @@ import Planner
 import Spec
 import Values
 
-/// Removes the cluster from hosts, and removes the hosts from a cluster that continues.
+/// Removes the cluster's software and data from hosts, and removes the hosts from the cluster if it
+/// keeps running.
 package struct ResetOperation: Sendable {
   private let session: ClusterSession
   private let hosts: [String]
@@ -78,7 +79,7 @@ package struct ResetOperation: Sendable {
     return plan.leaving.map(\.host)
   }
 
-  /// Records that hosts hold no data of etcd any more, so that `up` may create the cluster again.
+  /// Records that hosts no longer hold etcd data, so that `up` may create the cluster again.
   private func forget(_ hosts: [String], reach: ResetScope) throws {
     guard session.state.exists else { return }
     // Hosts that left the spec with their data stay on record.

@@ -22,7 +22,7 @@ package struct RunLeftovers: Sendable {
   /// Whether one of the hosts answers, so that a diagnosis can say more.
   package var hasFailedHosts = false
 
-  /// Says in one line what does not match the spec, and what to do; nil if everything does.
+  /// A one-line summary of what does not match the spec, and what to do; nil if everything matches.
   package var summary: String? {
     guard hasObjects else {
       return ofHosts

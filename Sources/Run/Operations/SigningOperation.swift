@@ -6,8 +6,7 @@ import PKI
 import Spec
 import Values
 
-/// Signs the certificate signing requests that somebody has approved, with the key of the
-/// cluster's CA on this machine.
+/// Signs approved certificate signing requests with the cluster CA's key on this machine.
 package struct SigningOperation: Sendable {
   /// A certificate to sign, as the operator confirms it.
   package struct Proposal: Sendable {
@@ -29,7 +28,7 @@ package struct SigningOperation: Sendable {
   ///
   /// Requests that break the rules of their signer are marked as failed.
   /// - Returns: the names of the signed requests.
-  /// - Throws: `Failures` with the requests that were not signed, after the others were.
+  /// - Throws: `Failures` with the requests that were not signed, after signing the others.
   package func run(
     _ names: [String],
     confirm: ([Proposal]) async throws -> Void

@@ -100,7 +100,7 @@ package struct SpecFiles: Sendable {
     return true
   }
 
-  /// Returns whether a file stays encrypted, and then warns of it; the others are still checked.
+  /// Returns true, and adds a warning, if a file stays encrypted; other files are still checked.
   private mutating func staysClosed(_ file: NamedFile) -> Bool {
     guard allowsMissing, file.use != .copiedAsItIs, SpecFile.isEncrypted(at: file.path) else {
       return false

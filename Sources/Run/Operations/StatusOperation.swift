@@ -95,13 +95,14 @@ package struct StatusOperation: Sendable {
     return found
   }
 
-  /// Returns the cluster's certificates; none on EKS, or if `up` has yet to make some.
+  /// Returns the cluster's certificates; none on EKS, or if `up` has not created any yet.
   package func certificates() async throws -> [CertificateStatus] {
     guard session.state.hasAuthorities, session.cluster.manages(.keys) else { return [] }
     do { return try await CertificatesOperation(session).run() } catch is Failure { return [] }
   }
 
-  /// Returns the oldest release on the nodes, or else that of the spec; nil if there is no cluster.
+  /// Returns the oldest release on the nodes, or else the spec's release; nil if there is no
+  /// cluster.
   package func release(_ hosts: [HostStatus]) async -> ReleaseStatus? {
     let cluster = session.cluster
     let version =
@@ -132,7 +133,7 @@ package struct StatusOperation: Sendable {
     return TrustedAuthority.fault(ofFiles: files, wanted: keys)
   }
 
-  /// Says why nothing is known about the nodes, if this machine has no state of the cluster.
+  /// Explains why the nodes are unknown, if this machine has no state for the cluster.
   private func missingState(_ hosts: [HostEvidence]) -> Failure? {
     let state: StateDirectory = session.state
     guard !(session.cluster.manages(.keys) ? state.hasAuthorities : state.exists) else {

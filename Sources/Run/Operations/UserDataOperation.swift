@@ -19,10 +19,10 @@ package struct UserDataOperation: Sendable {
   /// Returns the user data of each host of the spec, without contacting the hosts.
   ///
   /// `binary` is the URL from which instances fetch Kubewright, or its path in their image; nil if
-  /// a mirror of the spec has it. `facts` are used if the state directory has none of a host.
+  /// a mirror in the spec has it. `facts` are used if the state directory has no facts for a host.
   ///
-  /// - Throws: `Failure` if instances would have no place to fetch it from, if the static binary is
-  ///   missing here, or if their kubelets would be newer than the cluster.
+  /// - Throws: `Failure` if instances would have no source for the binary, if the static binary is
+  ///   missing on this machine, or if their kubelets would be newer than the cluster.
   package func run(
     _ binary: String?,
     facts given: HostFacts?

@@ -83,7 +83,7 @@ package struct VerifyOperation: Sendable {
     return checks + reasons
   }
 
-  /// Keeps failed checks for `status`; `hosts` has the name of each node's host.
+  /// Records failed checks for `status`; `hosts` maps each node to its host's name.
   private func record(_ checks: [Check], hosts: [String: String], skipped: Set<String>) {
     let failed: [Check] = checks.filter { !$0.passed }
     guard !failed.isEmpty else {

@@ -5,7 +5,7 @@ package import Findings
 package import Operations
 package import Values
 
-/// The state of a cluster in the text format of Prometheus.
+/// The state of a cluster in the Prometheus text format.
 ///
 /// Samples have no timestamps, which the node exporter's textfile collector rejects. A value that is
 /// not known has no sample.
@@ -20,21 +20,21 @@ package struct ClusterMetrics {
     add("status_timestamp_seconds", "When these metrics were collected.", [([:], time.seconds)])
   }
 
-  /// `snapshotHours` is nil if the members make no snapshots by themselves.
+  /// `snapshotHours` is nil if the members take no scheduled snapshots.
   package mutating func add(_ hosts: [HostStatus], snapshotHours: Int?) {
     func each(_ value: (HostStatus) -> Int64?) -> [Sample] {
       hosts.compactMap { host in value(host).map { (["host": host.name], $0) } }
     }
     add("host_reachable", "Whether the host answers.", each { $0.fault == nil ? 1 : 0 })
-    add("host_healthy", "Whether its services and its node work.", each { $0.isHealthy ? 1 : 0 })
+    add("host_healthy", "Whether the host's services and node work.", each { $0.isHealthy ? 1 : 0 })
     add(
       "host_reboot_required",
-      "Whether updates wait for a reboot.",
+      "Whether installed updates require a reboot.",
       each { $0.fault != nil ? nil : $0.rebootReasons == nil ? 0 : 1 }
     )
     add(
       "etcd_snapshot_timestamp_seconds",
-      "When the host's newest snapshot of etcd was made; 0 if it has none.",
+      "Time of the host's newest etcd snapshot; 0 if it has none.",
       each(\.snapshotTime)
     )
     guard hosts.contains(where: { $0.snapshotTime != nil }) else { return }
@@ -49,12 +49,12 @@ package struct ClusterMetrics {
     func known(_ value: Int64?) -> [Sample] { value.map { [([:], $0)] } ?? [] }
     add(
       "etcd_copy_timestamp_seconds",
-      "When a snapshot of etcd last left the hosts; 0 if none has.",
+      "Time of the last off-host copy of an etcd snapshot; 0 if there is none.",
       known(safety.offHosts.seconds)
     )
     add(
       "etcd_copy_has_keys",
-      "Whether the encrypted keys left with it.",
+      "Whether the last off-host copy includes the encrypted keys.",
       known(safety.copyHasKeys.map { $0 ? 1 : 0 })
     )
     add(
@@ -65,7 +65,7 @@ package struct ClusterMetrics {
     guard safety.keys != .notHere else { return }
     add(
       "keys_only_here",
-      "Whether the state directory knows of no other copy of the present keys.",
+      "Whether the state directory holds the only known copy of the current keys.",
       known(safety.keys == .onlyHere ? 1 : 0)
     )
   }
@@ -100,12 +100,12 @@ package struct ClusterMetrics {
     )
     add(
       "certificate_due",
-      "Whether it is time to renew it.",
+      "Whether the certificate is due for renewal.",
       each { $0.isDue && !$0.isSuperseded ? 1 : 0 }
     )
     add(
       "certificate_overdue",
-      "Whether half of the time to renew it has passed.",
+      "Whether half of the certificate's renewal window has passed.",
       each { $0.isLate ? 1 : 0 }
     )
   }
@@ -113,14 +113,14 @@ package struct ClusterMetrics {
   /// `changes` is nil if there is no plan.
   package mutating func add(changes: Int?) {
     add("plan_success", "Whether a plan could be made.", [([:], changes == nil ? 0 : 1)])
-    add("drift_changes", "The changes in that plan.", changes.map { [([:], Int64($0))] } ?? [])
+    add("drift_changes", "Changes in the plan.", changes.map { [([:], Int64($0))] } ?? [])
   }
 
   package mutating func add(_ release: ReleaseStatus) {
     let version = release.version.description
     add(
       "release_end_of_life_timestamp_seconds",
-      "When the running minor of Kubernetes stops getting fixes.",
+      "End-of-life time of the running Kubernetes minor version.",
       release.endOfLife.map { [(["version": version], $0.seconds)] } ?? []
     )
     add(

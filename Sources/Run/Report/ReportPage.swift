@@ -6,7 +6,7 @@ package import Operations
 import Values
 import Verify
 
-/// A report as one HTML page that needs no other file.
+/// A report as one self-contained HTML page.
 package struct ReportPage {
   private let report: ClusterReport
 
@@ -37,7 +37,7 @@ package struct ReportPage {
 
   /// Returns a message whose commands, which are in backticks, appear as code.
   ///
-  /// A message can quote a host's log, where backticks need not be pairs. So code must be on one
+  /// A message can quote a host's log, where backticks may be unbalanced. So code must be on one
   /// line, and must neither start nor end with a space.
   private func prose(_ message: String) -> String {
     text(message).replacing(#/`(?!\s)([^`\n]*[^`\s])`/#) { "<code>\($0.output.1)</code>" }
@@ -145,7 +145,7 @@ package struct ReportPage {
   }
 
   private var certificates: [String] {
-    // Authorities live much longer.
+    // CAs are valid for much longer.
     func longest(_ isAuthority: Bool) -> Int {
       let all = report.certificates.filter { ($0.daysToRenewal == nil) == isAuthority }
       return max(1, all.map(\.daysLeft).max() ?? 1)

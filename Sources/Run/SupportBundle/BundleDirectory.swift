@@ -26,12 +26,12 @@ struct BundleDirectory: Sendable {
 
   func add(_ text: String, as file: String) throws {
     let path = "\(directory.path)/\(name)/\(file)"
-    // A failure shows when the file is written.
+    // Any error is reported when the file is written.
     try? FileManager.default.createDirectory(
       at: URL(filePath: path).deletingLastPathComponent(),
       withIntermediateDirectories: true
     )
-    // Readers show the files in a terminal.
+    // People will view these files in a terminal.
     let safe = TerminalText.escape(redactor.redact(text), keepingLines: true)
     try AtomicFile.write(Array(safe.utf8), to: path, isSynced: false)
   }

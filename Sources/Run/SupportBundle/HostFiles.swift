@@ -4,7 +4,7 @@ import Values
 
 /// The script that reads logs and the state of a host, and the files in its output.
 struct HostFiles: Sendable {
-  /// The boundary is random, so that no line of a log can begin a file.
+  /// The boundary is random, so that no log line can be mistaken for the start of a file.
   private let boundary = "kubewright-file-\(UInt64.random(in: .min ... .max))"
   private let units: [String]
   private let range: LogRange
@@ -25,7 +25,7 @@ struct HostFiles: Sendable {
     """
   }
 
-  /// Returns the text of each file by its name; a name that could leave the directory is dropped.
+  /// Returns the text of each file by its name; a name that could escape the directory is dropped.
   func parse(_ output: String) -> [String: String] {
     let start = Array("\(boundary) ".utf8)
     var files: [String: [UInt8]] = [:]

@@ -72,7 +72,7 @@ package struct HostLog: Sendable {
       throw Failure(
         .invalidInput,
         host: member.spec.name,
-        "there is no unit '\(unit)', and no log of one",
+        "there is no unit '\(unit)', and no log for it",
         remedy: "the cluster's services there are "
           + services.map(\.binary).joined(separator: ", ")
       )

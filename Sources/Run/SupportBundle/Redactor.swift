@@ -5,7 +5,7 @@ import Planner
 import Values
 
 extension Redactor {
-  /// The keys of a spec whose values are files, commands and chart values of the user.
+  /// The spec keys whose values are the user's files, commands and chart values.
   private static let freeText: Set = ["content", "copy", "command", "values"]
 
   /// Returns a spec without the values that can hold any secret.

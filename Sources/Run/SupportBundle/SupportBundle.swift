@@ -19,9 +19,9 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Collects what is needed to find a cluster's fault into one file without secrets.
+/// Collects the data for diagnosing a cluster into one file without secrets.
 ///
-/// A part that cannot be collected is noted, and never keeps the others out.
+/// A part that cannot be collected is reported, and the other parts are still collected.
 package struct SupportBundle: Sendable {
   private let session: ClusterSession
   private let name: String
@@ -36,10 +36,10 @@ package struct SupportBundle: Sendable {
     unreadable = secrets.unreadable
   }
 
-  /// A name with the cluster and the time.
+  /// A file name with the cluster's name and the time.
   package var fileName: String { name + ".tar.gz" }
 
-  /// Writes the file, and returns what it lacks, with the reasons.
+  /// Writes the file, and returns the missing parts with the reasons.
   ///
   /// `binary` is the version of Kubewright. The checks (`verifies`) start test pods; nothing else
   /// changes the cluster.
@@ -48,7 +48,7 @@ package struct SupportBundle: Sendable {
     async throws -> [String]
   {
     var gaps = unreadable.map { "\($0) cannot be read, so its secret is redacted only by pattern" }
-    // The logs come first, before the checks add to them.
+    // Collect the logs first, before the checks add entries to them.
     gaps += try await hosts(logs)
     for (file, text) in parts(verifies: verifies) {
       await session.events(.phase("collect \(file)"))
@@ -88,7 +88,7 @@ package struct SupportBundle: Sendable {
     return parts
   }
 
-  /// Adds a file, or returns why not.
+  /// Adds a file, or returns the reason why it could not be collected.
   private func collect(_ file: String, _ part: @escaping Part) async throws -> [String] {
     let limit = session.minimumTimeout.limit(.seconds(600))
     let text: String?

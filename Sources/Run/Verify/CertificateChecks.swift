@@ -95,7 +95,7 @@ struct CertificateChecks: Sendable {
     return checks
   }
 
-  /// The certificates that a service shows, in the order of its ports.
+  /// The certificates that a service presents, in the order of its ports.
   private static func leaves(of service: HostService, on host: String) -> [LeafName] {
     switch service.binary {
     case "etcd": [.etcdServer(host: host), .etcdPeer(host: host)]

@@ -12,7 +12,7 @@ package struct Check: Sendable, Equatable, Codable {
   package var passed: Bool
   /// What was found, or why the check failed.
   package var detail: String
-  /// The nodes that take part in it.
+  /// The nodes involved in the check.
   package var nodes: [String] = []
 
   private enum CodingKeys: CodingKey { case area, subject, passed, detail }
@@ -30,7 +30,7 @@ package struct Check: Sendable, Equatable, Codable {
     return check
   }
 
-  /// Returns a message of a pod or a kubelet as one line of a readable length.
+  /// Returns a pod's or kubelet's message as one line, truncated to a readable length.
   ///
   /// It keeps both ends, because error messages put the subject first and the cause last.
   static func brief(_ message: some StringProtocol) -> String {
@@ -40,7 +40,7 @@ package struct Check: Sendable, Equatable, Codable {
 
   /// Runs `body`, which returns what it found, or throws why the check failed.
   ///
-  /// With `retries`, it repeats `body` after transient errors.
+  /// With `retries`, it retries `body` after transient errors.
   static func run(
     _ area: String,
     _ subject: String,

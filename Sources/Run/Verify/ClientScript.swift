@@ -10,7 +10,7 @@ struct ClientScript {
   /// The functions of client.sh.
   static let functions = Shell.library(PackageResources.client_sh) + "\n"
 
-  /// How often a test is tried; services and their names are new, and need some seconds.
+  /// How many times a test is tried; new Services and their DNS names need some seconds to work.
   private let tries: Int
   private var tests: [String] = []
   /// The capabilities that the tests need, and that not every runtime gives to pods.
@@ -96,8 +96,8 @@ struct ClientScript {
     tests.append("\(open); \(closed.joined())wait")
   }
 
-  /// Resolves a name outside the cluster, without retries, because many clusters cannot resolve
-  /// one.
+  /// Resolves an external name, without retries, because many clusters cannot resolve external
+  /// names.
   ///
   /// Without a `server`, the pod uses its default name server.
   mutating func resolveOutside(at server: IPAddress? = nil) {
@@ -114,7 +114,8 @@ struct ClientScript {
     in network: NetworkSpec,
     cacheSeconds: Int = DNSSpec.cacheSeconds
   ) {
-    // Allow the cache time plus the retry time of the other tests, which is half a second a try.
+    // Allow the cache time plus the retry time of the other tests, which is half a second per
+    // attempt.
     let seconds = tries / 2 + cacheSeconds
     let server = network.dnsServiceAddress.description
     // AAAA and A in octal (RFC 3596, 2.1).

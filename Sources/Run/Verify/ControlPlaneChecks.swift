@@ -104,8 +104,8 @@ struct ControlPlaneChecks: Sendable {
     return checks
   }
 
-  /// Checks that every worker is a Ready node with the right version and address, and that there
-  /// are no others besides `others`.
+  /// Checks that every worker is a Ready node with the right version and address, and that no
+  /// further nodes exist except `others`.
   func nodes(besides others: Set<String>) async throws -> [Check] {
     let hosts = cluster.hosts(with: .worker)
     var nodes: [NodeStatus] = []
@@ -156,7 +156,7 @@ struct ControlPlaneChecks: Sendable {
     return checks
   }
 
-  /// Returns what is wrong with the node of `host`; nil if it is as the spec says.
+  /// Returns what is wrong with the node of `host`; nil if it matches the spec.
   private func problem(of node: NodeStatus, _ host: HostSpec) -> String? {
     guard node.ready else { return "NotReady: \(node.reason)" }
     let version = cluster.kubernetes.version.description

@@ -41,12 +41,12 @@ struct ExposedServer: Sendable {
     _ = try await pods.clients.withAnyAPI { try await $0.create(service, in: services) }
     let result: Result<String, any Error>
     do { result = .success(try await body()) } catch { result = .failure(error) }
-    // If this fails, the service ends with the namespace.
+    // If this fails, the Service is deleted with the namespace.
     try? await pods.clients.withAnyAPI { try await $0.delete(servicePath) }
     return try result.get()
   }
 
-  /// Runs a client in the network of a node's host.
+  /// Runs a client pod in a node's host network.
   func ask(_ script: ClientScript, from node: String) async throws -> PodReport {
     var pod = TestPod(name: "\(name)-\(node)", node: node, script: script.text, isHostNetwork: true)
     pod.capabilities = script.capabilities

@@ -6,7 +6,8 @@ import Engine
 import Spec
 import Values
 
-/// Checks the kernels of pods: most use the host's, and those of some handlers have their own.
+/// Checks the kernels of pods: most pods use the host's kernel, but some runtime handlers provide a
+/// separate kernel.
 struct HandlerChecks: Sendable {
   let cluster: ClusterSpec
   let pods: TestPods

@@ -12,7 +12,7 @@ struct HostChecks {
 
   /// Returns only the checks that fail; test pods show what works.
   ///
-  /// `corefile` is nil if the cluster has another DNS than CoreDNS.
+  /// `corefile` is nil if the cluster's DNS is not CoreDNS.
   func failures(corefile: String?) -> [Check] {
     [ports, corefile.flatMap(names)].compactMap(\.self)
   }

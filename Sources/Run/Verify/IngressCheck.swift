@@ -20,7 +20,7 @@ struct IngressCheck: Sendable {
   /// The names of the nodes that run pods.
   let nodes: [String]
   let hasLoadBalancer: Bool
-  /// The time in which Traefik must be ready.
+  /// How long to wait for Traefik to be ready.
   let timeout: Duration
 
   private var server: ExposedServer { ExposedServer(pods: pods, name: "routed") }
@@ -74,7 +74,7 @@ struct IngressCheck: Sendable {
     let remedy = "run `kubewright up`, and see `kubectl get -n traefik pods,services`"
     guard let pod = running.first(where: Self.isReady),
       let host = IPAddress(pod["status"]?["hostIP"]?.string ?? "")
-    else { throw CheckFailure("no pod of Traefik is ready; \(remedy)", isTransient: true) }
+    else { throw CheckFailure("no Traefik pod is ready; \(remedy)", isTransient: true) }
     let service = services.first { Self.webPort(of: $0["spec"]) != nil }
     let spec = service?["spec"]
     let port = Self.webPort(of: spec)
@@ -112,8 +112,8 @@ struct IngressCheck: Sendable {
     return ready?["status"]?.string == "True" && pod["metadata"]?["deletionTimestamp"] == nil
   }
 
-  /// Returns what the client has proved.
-  /// - Throws: `CheckFailure` with the cause that the status of the answer points to.
+  /// Returns a description of what the client's result proves.
+  /// - Throws: `CheckFailure` with the likely cause, based on the response's HTTP status.
   private static func judge(_ report: PodReport, way: String) throws -> String {
     guard let answer = report.answer(to: .ingress) else {
       throw CheckFailure("not tried: the pod ended too early: \(report.end)")

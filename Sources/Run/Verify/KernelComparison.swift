@@ -6,7 +6,7 @@ import Spec
 struct Kernel: Equatable {
   /// `6.1.0-50-cloud-amd64`; empty if unknown.
   var release: String
-  /// The random ID that it got when it started; nil if unknown.
+  /// The random ID that the kernel generated at boot; nil if unknown.
   var bootID: String?
 
   /// Prints the release and the boot ID in a pod; old releases of gVisor have no boot ID.
@@ -16,7 +16,7 @@ struct Kernel: Equatable {
 }
 
 extension Kernel {
-  /// Reads the output of `script`, among the messages of a virtual machine.
+  /// Parses the output of `script`, which may be mixed with a virtual machine's messages.
   init(log: String) {
     let words = log.split(whereSeparator: \.isNewline).last { $0.hasPrefix("kernel: ") }?
       .split(separator: " ").dropFirst().map(String.init)
@@ -47,7 +47,7 @@ struct KernelComparison {
     guard !host.release.isEmpty else { throw CheckFailure("the node does not report its kernel") }
     let other =
       pod.release == host.release
-      ? "\(pod.release) with another boot ID than the host's"
+      ? "\(pod.release) with a boot ID that differs from the host's"
       : "\(pod.release); the host's is \(host.release)"
     switch (handler?.kernel, isShared) {
     case (nil, true): return "on the host's kernel \(host.release)"

@@ -4,10 +4,10 @@ import ClusterAPI
 import Engine
 import Values
 
-/// Checks that a LoadBalancer service gets an address, which is announced and leads to its pod.
+/// Checks that a LoadBalancer Service gets an address that is announced and routes to its pod.
 ///
-/// A request from a node proves only the last part, because the node's own service proxy forwards
-/// it. So nodes also ask the network for the address with ARP, as a client or a router does.
+/// A request from a node proves only the routing, because the node's own service proxy forwards it.
+/// So nodes also send ARP requests for the address, as a client or a router does.
 struct LoadBalancerCheck: Sendable {
   /// A node that runs pods, with the addresses and subnets of its host.
   struct Node: Sendable {
@@ -19,7 +19,7 @@ struct LoadBalancerCheck: Sendable {
   let pool: [ClosedRange<IPAddress>]
   let pods: TestPods
   let nodes: [Node]
-  /// The time in which MetalLB must assign and announce the address.
+  /// How long MetalLB may take to assign and announce the address.
   let timeout: Duration
 
   private var server: ExposedServer { ExposedServer(pods: pods, name: "balanced") }
@@ -76,7 +76,7 @@ struct LoadBalancerCheck: Sendable {
       return CheckFailure("\(what): \(why); \(remedy)", isTransient: true)
     }
     guard ExposedServer.addresses(of: service).contains(address) else {
-      let cause = "MetalLB's controller does not react"
+      let cause = "MetalLB's controller does not respond"
       throw failure("a new service gets no address", cause, see: "pods,ipaddresspools")
     }
     let reasons = events.compactMap { $0["reason"]?.string }
@@ -88,7 +88,7 @@ struct LoadBalancerCheck: Sendable {
 
   /// Returns two nodes in the subnet of `address` with their own addresses there, or else none.
   ///
-  /// One is not enough, because the node that announces the address does not answer itself.
+  /// One node is not enough, because the announcing node does not answer its own ARP requests.
   private func neighbors(of address: IPAddress) -> [String: IPAddress] {
     var found: [String: IPAddress] = [:]
     for node in nodes where found.count < 2 && address.family == .ipv4 {
@@ -126,7 +126,7 @@ struct LoadBalancerCheck: Sendable {
     throw CheckFailure(
       "MetalLB announces \(address), but ARP does not find it from \(NameList.of(clients)): "
         + "\(error); the L2Advertisement must include that network's interface, and the network "
-        + "must let hosts take addresses by themselves, which clouds and some Wi-Fi adapters do not"
+        + "must let hosts claim additional addresses, which clouds and some Wi-Fi adapters do not"
     )
   }
 }

@@ -32,6 +32,6 @@ struct NameQuery: Sendable, Equatable {
     }
   }
 
-  /// A name outside the cluster, from which nodes pull the images of Kubernetes.
+  /// An external name: the registry from which nodes pull Kubernetes images.
   static let outside = "registry.k8s.io"
 }

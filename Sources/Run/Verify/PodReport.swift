@@ -10,7 +10,7 @@ struct PodReport {
     case pod(node: String)
     /// Asks the server pod on a node which address this pod has.
     case source(node: String)
-    /// Gets many full-sized packets from the server pod on a node.
+    /// Downloads many full-sized packets from the server pod on a node.
     case large(node: String)
     /// Lists the addresses of this pod.
     case addresses
@@ -109,9 +109,9 @@ struct PodReport {
     .map { Response(succeeded: $0[2] == "ok", words: Array($0.dropFirst(3))) }
   }
 
-  /// Returns a check for each question; a missing answer is a failure.
+  /// Returns a check for each query; a missing result is a failure.
   ///
-  /// `tunnel` has the ports that carry pods' packets between nodes.
+  /// `tunnel` has the ports that carry pod traffic between nodes.
   func checks(of questions: [Query], from source: String, tunnel: [String] = []) -> [Check] {
     questions.compactMap { question in
       let answer = answer(to: question)

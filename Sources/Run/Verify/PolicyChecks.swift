@@ -7,8 +7,8 @@ import Values
 
 /// Checks whether the pod network enforces NetworkPolicy.
 ///
-/// Two clients connect to the test servers all the time, and a policy admits only one of them. The
-/// policy applies only to the namespace of the test pods, and is deleted with it.
+/// Two clients connect to the test servers continuously, and a policy admits only one of the
+/// clients. The policy applies only to the namespace of the test pods, and is deleted with it.
 struct PolicyChecks: Sendable {
   let cluster: ClusterSpec
   let pods: TestPods
@@ -105,7 +105,7 @@ struct PolicyChecks: Sendable {
     ],
   ]
 
-  /// Connects to each server all the time, and prints a result that differs from the last one.
+  /// Connects to each server in a loop, and prints the result whenever it changes.
   ///
   /// A result counts once it has occurred twice in a row, because a packet may get lost.
   private var script: String {
@@ -127,7 +127,7 @@ struct PolicyChecks: Sendable {
     return script + "wait\n"
   }
 
-  /// Returns what the clients report, once the policy has the effect or the time is over.
+  /// Returns the clients' report once the policy has the expected effect, or the timeout expires.
   private func report(
     awaiting effect: PolicyReport.Effect,
     timeout: Duration

@@ -2,7 +2,7 @@
 
 import Values
 
-/// The time in which checks are repeated after transient errors.
+/// The period during which checks are retried after transient errors.
 ///
 /// After a reboot, the API reports a node as Ready for 40 s after its last heartbeat, and systemd
 /// reports a unit as active before it listens.
@@ -10,14 +10,14 @@ struct RetryWindow: Sendable {
   private let end: ContinuousClock.Instant
   private static let pause = Duration.milliseconds(250)
 
-  /// The time starts now for all checks together, so several dead hosts cost it only once.
+  /// The timeout starts now and is shared by all checks, so several dead hosts cause only one wait.
   init(timeout: Duration) {
     end = ContinuousClock.now + timeout
   }
 
-  /// Runs `body` at least once, and repeats it after transient errors until the time is over.
+  /// Runs `body` at least once, and retries it after transient errors until the timeout expires.
   ///
-  /// Transient errors are unreachable servers, and `CheckFailure` if it says so.
+  /// Transient errors are unreachable servers, and a `CheckFailure` with `isTransient` set.
   /// - Throws: the last attempt's error.
   func run<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
     while true {

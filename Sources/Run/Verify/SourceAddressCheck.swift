@@ -14,7 +14,7 @@ struct SourceAddressCheck {
   /// The addresses of the client pod, or why they are not known.
   let own: PodReport.Response?
 
-  /// Judges what the servers on `peers` have seen; nil if none of them was reached.
+  /// Evaluates the source address that the servers on `peers` saw; nil if none of them was reached.
   func check(_ report: PodReport, peers: [String], from source: String) -> Check? {
     let answers = peers.compactMap { node in
       report.answer(to: .source(node: node)).map { (node, $0) }
@@ -49,7 +49,8 @@ struct SourceAddressCheck {
     return (true, "seen as \(seen?.description ?? "") on \(nodes)")
   }
 
-  /// Reads an address as BusyBox's httpd writes it: `[::ffff:10.244.1.5]`, `[fd00::5]`, `10.244.1.5`.
+  /// Parses an address in the format of BusyBox's httpd: `[::ffff:10.244.1.5]`, `[fd00::5]`,
+  /// `10.244.1.5`.
   static func address(in text: String) -> IPAddress? {
     let bare = text.filter { $0 != "[" && $0 != "]" }
     return IPAddress.ipv4(String(bare.trimmingPrefix("::ffff:"))) ?? IPAddress(bare)

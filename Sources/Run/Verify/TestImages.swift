@@ -24,7 +24,8 @@ struct TestImages: Sendable {
 
   private func image(on node: String) -> String { byNode[node] ?? ShellImage.published }
 
-  /// Returns the image of a pod, and the pod with only those candidates that use this image.
+  /// Returns a pod's image, and the pod with its candidate nodes limited to nodes that use this
+  /// image.
   func place(_ pod: TestPod) -> (pod: TestPod, image: String) {
     if let node = pod.node { return (pod, image(on: node)) }
     let best = ShellImage.best(of: Set(pod.candidates.map(image)))

@@ -3,13 +3,13 @@
 import ClusterAPI
 import Values
 
-/// Removes the namespaces of verifications.
+/// Removes the namespaces that `verify` creates.
 struct TestNamespaces {
   let api: KubernetesAPI
 
   private static let collection = "/api/v1/namespaces"
 
-  /// Deletes this run's namespace, and namespaces that killed runs have left over an hour ago.
+  /// Deletes this run's namespace, and namespaces from killed runs that are more than an hour old.
   func remove(_ own: String) async throws {
     try await api.delete("\(Self.collection)/\(own)")
     let limit = Timestamp.now().advanced(bySeconds: -3600).description

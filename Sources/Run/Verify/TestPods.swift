@@ -7,14 +7,14 @@ import Values
 
 /// Creates test pods in a namespace, waits for them, and reads their logs.
 struct TestPods: Sendable {
-  /// The start of the name of each verification's namespace.
+  /// The name prefix of each verification's namespace.
   static let namespacePrefix = "kubewright-verify-"
 
   let clients: ClusterClients
   let namespace: String
   let images: TestImages
   let timeout: Duration
-  /// How long a pull may fail; the kubelet tries again after 10 s.
+  /// How long image pull failures are tolerated; the kubelet retries after 10 s.
   var pullTimeout = Duration.seconds(20)
 
   /// Gives each pod `timeout`, but at least two minutes, to be created, to start and to end.
@@ -72,7 +72,7 @@ struct TestPods: Sendable {
     return report
   }
 
-  /// Whether the script of an ended pod has exited with 0.
+  /// Whether the script of a terminated pod exited with 0.
   static func hasSucceeded(_ pod: JSONValue) -> Bool {
     pod["status"]?["phase"] == "Succeeded"
       || state(of: pod)?["terminated"]?["exitCode"]?.integer == 0

@@ -28,7 +28,7 @@ package struct Verifier: Sendable {
 
   /// Nodes in `others` are not checked.
   ///
-  /// `timeout` is the total time in which checks are repeated after transient errors.
+  /// `timeout` is the total time during which checks are retried after transient errors.
   package init(
     cluster: ClusterSpec,
     clients: ClusterClients,
@@ -45,7 +45,7 @@ package struct Verifier: Sendable {
     self.timeout = timeout
   }
 
-  /// Runs all checks; those that an earlier failure prevents also fail.
+  /// Runs all checks; checks that cannot run because of an earlier failure also fail.
   /// - Throws: only cancellation and bugs.
   package func run() async throws -> [Check] {
     let retries = RetryWindow(timeout: timeout)
@@ -146,7 +146,8 @@ package struct Verifier: Sendable {
     let pool = cluster.addons.loadBalancer?.addresses
     let limit = max(timeout, .seconds(15))
     var checks: [Check] = []
-    // Traefik comes first, so that the test service cannot take the address that it waits for.
+    // Check Traefik first, so that the test Service cannot take the address that Traefik is waiting
+    // for.
     if cluster.addons.ingress != IngressType.none {
       let check =
         IngressCheck(pods: pods, nodes: nodes, hasLoadBalancer: pool != nil, timeout: limit)

@@ -37,7 +37,7 @@ struct VirtualIPCheck: Sendable {
       } catch is Failure {
         throw CheckFailure(
           "\(holder) has the virtual IP, but \(client ?? holder) does not reach the API there: "
-            + "the network must let hosts take addresses by themselves, which clouds do not",
+            + "the network must let hosts claim additional addresses, which clouds do not",
           isTransient: true
         )
       }

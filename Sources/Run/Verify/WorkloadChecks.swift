@@ -13,7 +13,7 @@ struct WorkloadChecks: Sendable {
   /// The workers under test: initially all Ready ones, and later only those whose server pod runs.
   private(set) var workers: [HostSpec]
 
-  /// The name server that each host asks, which may not be the one that its pods get.
+  /// The name server that each host uses, which may differ from the name server of its pods.
   var hostResolvers: [String: IPAddress] = [:]
 
   /// The time in which the pod network must enforce a new policy.
@@ -31,14 +31,14 @@ struct WorkloadChecks: Sendable {
 
   /// The nodes whose pods a pod on the worker with this index tries to reach.
   ///
-  /// In a large cluster, each node tries ten, itself included, and ten nodes try it.
+  /// In a large cluster, each node probes ten nodes, itself included, and is probed by ten nodes.
   func peers(of index: Int) -> [HostSpec] {
     let most = 10
     guard workers.count > most else { return workers }
     return (0..<most).map { workers[(index + $0 * workers.count / most) % workers.count] }
   }
 
-  /// Checks what works on the nodes that run pods; each of the others is a failed check.
+  /// Runs the checks on the nodes that run pods; every other node yields a failed check.
   mutating func run() async throws -> [Check] {
     let hosts = cluster.hosts(with: .worker)
     guard !hosts.isEmpty else { return [] }
@@ -63,7 +63,7 @@ struct WorkloadChecks: Sendable {
     return try await starts + scheduled + containers + network
   }
 
-  /// Runs `work` for many workers at the same time; it gets the worker's index too.
+  /// Runs `work` for many workers concurrently, passing each worker's index too.
   private func onWorkers<Result: Sendable>(
     _ work: @escaping @Sendable (Int, HostSpec) async throws -> Result
   ) async throws -> [Result] {
@@ -86,7 +86,7 @@ struct WorkloadChecks: Sendable {
         }
       }
     } catch let failure as Failure {
-      // A policy may forbid pods in the network of their host.
+      // A policy may forbid host-network pods.
       return [Self.refused("pods that try the network", failure)]
     }
     let reached = try await onWorkers { index, host in
@@ -116,7 +116,8 @@ struct WorkloadChecks: Sendable {
     return try await reached.joined() + policies.run()
   }
 
-  /// Returns a check for the server of each node, but only one for all that cannot pull its image.
+  /// Returns a check for each node's server, with a single check for all nodes that cannot pull the
+  /// image.
   private static func starts(
     on nodes: [String],
     servers: [String: PerFamily<String>],
@@ -148,7 +149,8 @@ struct WorkloadChecks: Sendable {
 
   // MARK: Pods
 
-  /// Returns the addresses of a server on each worker that runs it, and why others do not.
+  /// Returns the server addresses on each worker that runs a server, and the errors of the other
+  /// workers.
   private func startServers(
     _ problems: inout [String: any Error]
   ) async throws -> [String: PerFamily<String>] {
@@ -179,8 +181,8 @@ struct WorkloadChecks: Sendable {
     return addresses
   }
 
-  /// The address of the first IP family, and with dual stack that of the second: empty if it is
-  /// missing.
+  /// The address of the first IP family and, with dual stack, the address of the second; empty if
+  /// it is missing.
   private func pair(_ first: JSONValue?, _ all: [JSONValue?]?) -> PerFamily<String> {
     let second = all?.dropFirst().first??.string ?? ""
     return PerFamily(first?.string ?? "", cluster.network.isDualStack ? second : nil)
@@ -229,7 +231,7 @@ struct WorkloadChecks: Sendable {
     return pair(made["spec"]?["clusterIP"], made["spec"]?["clusterIPs"]?.array)
   }
 
-  /// Checks the scheduler and a user other than root, which the other pods do not need.
+  /// Checks scheduling and running as a non-root user, which the other test pods do not need.
   private func scheduling() async throws -> [Check] {
     var pod: JSONValue?
     let placed = try await Check.run("scheduler", "places a pod") {

@@ -27,7 +27,7 @@ package final class CommandRun: Sendable {
     }
   }
 
-  /// Records the command's last line, unless the command has run no steps.
+  /// Records the command's last line of output, unless the command has run no steps.
   package func end(_ lastLine: String, isGood: Bool, cause: String? = nil) async {
     let journal: Journal? = opened.withLock { $0 }
     await journal?.add(isGood ? .succeeded : .failed, subject: lastLine, detail: cause)

@@ -8,7 +8,7 @@ import Spec
 import Transport
 import Values
 
-/// Runs the steps that are scripts on hosts.
+/// Runs the steps that execute scripts on hosts.
 struct HostChanger: Sendable {
   let observedState: ObservedState
   let fleet: Fleet
@@ -93,7 +93,7 @@ struct HostChanger: Sendable {
       _ = try await fleet.all(of: stale) {
         try await $0.run(
           "[ ! -e \(path) ] || " + Shell.command(["mv", "-f", path, aside]) + "\n",
-          or: "cannot set the snapshot of an earlier attempt aside",
+          or: "cannot move an earlier attempt's snapshot aside",
           remedy: Applier.continueRemedy
         )
       }
@@ -153,7 +153,7 @@ struct HostChanger: Sendable {
         why: result.standardError
       )
     }
-    // A change without a report of success has failed, even if the script has not.
+    // A change that did not report success counts as failed, even if the script succeeded.
     let done = await reports.done
     let failure = await reports.failure
     let undone = plan.changes.first { !done.contains($0.id) }?.id

@@ -9,7 +9,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The log of all changes in the state directory, with one JSON object a line.
+/// The log of all changes, kept in the state directory with one JSON object per line.
 ///
 /// The log is informational: entries can be lost, and no decision may depend on them.
 package actor Journal {
@@ -33,7 +33,7 @@ package actor Journal {
     case object
     /// A host was reset.
     case removed
-    /// A host has had its turn in a reboot.
+    /// `kubewright reboot` has finished with a host.
     case reboot
     /// An upgrade begins, from the release in `subject` to the release in `detail`.
     case upgrade
@@ -57,7 +57,7 @@ package actor Journal {
     (CommandRun.current ?? CommandRun()).journal(in: state)
   }
 
-  /// Returns a sink that passes events on, and records each completed step as a changed API object.
+  /// Returns a sink that forwards events, and records each completed step as a changed API object.
   nonisolated func recordingObjects(_ events: @escaping EventSink) -> EventSink {
     { event in
       if case .stepDone(let host, let step) = event {
@@ -97,7 +97,7 @@ package actor Journal {
   package static func recent(in directory: String) -> [Entry] {
     let file = URL(filePath: directory + "/journal.jsonl")
     guard let bytes = try? Data(contentsOf: file, options: .mappedIfSafe) else { return [] }
-    // The first line may be cut.
+    // The first line may be truncated.
     let lines = bytes.suffix(1 << 20).split(separator: 10)
     return lines.compactMap { try? JSONDecoder().decode(Entry.self, from: $0) }
   }

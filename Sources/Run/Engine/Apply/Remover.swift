@@ -22,7 +22,7 @@ struct Remover: Sendable {
       throw Failure(
         failure.kind,
         host: host,
-        "its member cannot leave etcd: \(failure.what)",
+        "cannot remove its etcd member: \(failure.what)",
         why: failure.why,
         remedy:
           "start etcd on the other hosts first; or reset all hosts, which deletes the cluster's data"
@@ -30,7 +30,8 @@ struct Remover: Sendable {
     }
   }
 
-  /// Deletes the node of a host that is gone already, or tells the user how to, and returns false.
+  /// Deletes the Node of a host that is already gone; on failure, tells the user how to delete it
+  /// and returns false.
   @discardableResult
   func delete(_ node: String, of host: String, machine: String?) async -> Bool {
     do {

@@ -3,9 +3,9 @@
 import Resources
 import Values
 
-/// Says what a host does while a step runs.
+/// Describes a host's activity while a step runs.
 enum StepActivity {
-  /// Returns the activity of the step `id`, which is one of `request`.
+  /// Returns the activity of the step `id` in `request`.
   static func of(_ id: ResourceID, in request: ApplyRequest) -> String {
     let rest = request.changes.drop { $0.id != id }
     let action = rest.first?.action ?? .update

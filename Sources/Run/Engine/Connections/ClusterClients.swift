@@ -49,7 +49,7 @@ package struct ClusterClients: Sendable {
     login = .tokens(eks)
   }
 
-  /// Creates clients whose every request fails as unreachable, with the text of `failure`.
+  /// Creates clients whose requests all fail as unreachable, with the text of `failure`.
   init(cluster: ClusterSpec, unavailable failure: Failure) {
     self.cluster = cluster
     forwards = PortForwards(fleet: Fleet(members: []))
@@ -95,7 +95,7 @@ package struct ClusterClients: Sendable {
     }
   }
 
-  /// Whether the server at a port of `host` serves this certificate of the state directory.
+  /// Whether the server on a port of `host` presents this certificate from the state directory.
   /// - Throws: `Failure` (`unreachable`) if it does not answer.
   package func serves(_ leaf: LeafName, on host: String, port: Int) async throws -> Bool {
     guard simulated == nil else { return true }

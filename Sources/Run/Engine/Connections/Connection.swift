@@ -6,7 +6,7 @@ import Values
 extension Connection {
   var hasFailed: Bool { [.closed, .silent, .rejected].contains(self) }
 
-  /// Returns the script that tries all `ADDRESS:PORT` at the same time.
+  /// Returns a script that connects to all `ADDRESS:PORT` targets concurrently.
   static func script(_ targets: [String]) -> String {
     Shell.library(PackageResources.connect_sh) + "\nconnections \(Shell.command(targets))\n"
   }

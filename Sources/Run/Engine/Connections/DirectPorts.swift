@@ -86,7 +86,7 @@ enum DirectPorts {
 }
 
 extension HostSpec {
-  /// Whether SSH goes straight to the node's address.
+  /// Whether SSH connects directly to the node's address.
   ///
   /// Otherwise that address may belong to another machine in this machine's network.
   var isNear: Bool { ssh?.jump == nil && ssh?.address == nodeIP.description }

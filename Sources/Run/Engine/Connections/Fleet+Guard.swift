@@ -70,7 +70,8 @@ extension ScriptResult {
 
 /// A transport that runs the `HostGuard` check before every script.
 ///
-/// Uploads are not checked: a checked script precedes each upload, and another one uses the file.
+/// Uploads are not checked: a checked script precedes each upload, and another checked script uses
+/// the file.
 private struct GuardedTransport: Transport {
   let inner: any Transport
   let expected: HostGuard

@@ -33,7 +33,7 @@ package struct Fleet: Sendable {
     members.first { $0.spec.name == host }
   }
 
-  /// Returns the same connections with newer specs of their hosts.
+  /// Returns the same connections with updated host specs.
   package func updating(_ hosts: [HostSpec]) -> Fleet {
     let specs = Dictionary(hosts.map { ($0.name, $0) }) { $1 }
     return Fleet(
@@ -47,7 +47,7 @@ package struct Fleet: Sendable {
   /// The result or failure of each host, by name.
   package typealias Outcomes<Value> = [String: Result<Value, Failure>]
 
-  /// Runs `work` on `hosts` (all by default), on at most `width` at the same time.
+  /// Runs `work` on `hosts` (all by default), on at most `width` hosts concurrently.
   /// - Throws: only cancellation.
   package func each<Value: Sendable>(
     of hosts: [String]? = nil,

@@ -34,7 +34,7 @@ extension Fleet.Member {
     return try output(of: result, or: what, remedy: remedy)
   }
 
-  /// Runs a script that must succeed under the host's lock, and only on the machine that is
+  /// Runs a script that must succeed, holding the host's lock, and only if the machine matches
   /// `expected`.
   package func run(
     _ script: String,

@@ -24,11 +24,11 @@ package actor PortForwards {
     let direct = "\(member.spec.nodeIP.host):\(port)"
     if member.spec.ssh == nil { return direct }
     if member.spec.isNear, await reaches(target, port: port) { return direct }
-    // The connection remembers its forwards, and makes new ones if it had to open again.
+    // The connection caches its port forwards, and recreates them after a reconnect.
     return "127.0.0.1:\(try await member.transport.forward(to: target, port: port))"
   }
 
-  /// Returns the `ADDRESS:PORT` by which this machine reaches `target` as `host` does.
+  /// Returns a local `ADDRESS:PORT` that is forwarded to `target` through `host`.
   package func address(_ target: Endpoint, from host: String) async throws -> String {
     guard let member = fleet[host], member.spec.ssh != nil else { return target.description }
     return "127.0.0.1:\(try await member.transport.forward(to: target.host, port: target.port))"

@@ -21,7 +21,7 @@ package enum ProxySync: Sendable, Equatable {
     Shell.library(PackageResources.proxy_sync_sh) + "\nproxy_sync \(port)\n"
   }
 
-  /// Reads the script's output, for a cluster with this network.
+  /// Parses the script's output, for a cluster with this network.
   init(answer: String, network: NetworkSpec) {
     let lines = answer.split(separator: "\n").map { $0.split(separator: " ") }
     guard lines.first == ["answered"] else {
@@ -33,7 +33,8 @@ package enum ProxySync: Sendable, Equatable {
         .flatMap { Double($0[1]) }
     }
     let isSynced = network.byFamily.allSatisfy { family in
-      // Newer releases have a time for each IP family, and none before the first success.
+      // Newer releases report a timestamp for each IP family, and none before the first successful
+      // sync.
       let label = "{ip_family=\"\(family.isIPv6 ? "IPv6" : "IPv4")\"}"
       if let time = value("last_timestamp_seconds" + label) ?? value("last_timestamp_seconds") {
         return time > 0

@@ -27,13 +27,13 @@ package struct ServiceStart: Sendable, Equatable {
     time >= earliest && time.prefix(Self.wholeSeconds) <= latest.prefix(Self.wholeSeconds)
   }
 
-  /// The length of a time up to its seconds.
+  /// The length of a timestamp without fractional seconds and time zone.
   private static let wholeSeconds = "2026-01-31T12:00:00".count
 }
 
 extension ServiceStart {
-  /// Returns a script that prints four numbers: the microseconds from the boot to the service's
-  /// start, the time of the boot, the seconds since the boot, and the present time.
+  /// Returns a script that prints four numbers: the microseconds from boot to the service's start,
+  /// the boot time, the uptime in seconds, and the current time.
   static func script(for service: String) -> String {
     """
     start=$(systemctl show -p ExecMainStartTimestampMonotonic \(Shell.quote("\(service).service")))
@@ -44,7 +44,7 @@ extension ServiceStart {
     """
   }
 
-  /// Reads the output of the script; nil if the service has not started.
+  /// Parses the output of the script; nil if the service has not started.
   init?(answer: String) {
     let words = answer.split(whereSeparator: \.isWhitespace)
     func seconds(_ index: Int, per unit: Double = 1) -> Double? {
@@ -53,9 +53,9 @@ extension ServiceStart {
     guard words.count == 4, let start = seconds(0, per: 1e6), start > 0, let boot = seconds(1),
       let uptime = seconds(2)
     else { return nil }
-    // The kernel has rounded the time of the boot down too, so this is up to 2 s early.
+    // The kernel rounds the boot time down too, so this is up to 2 s early.
     let earliest = boot + start.rounded(.down)
-    // Not every `date` knows nanoseconds, and a container may have an uptime of its own.
+    // Not every `date` supports nanoseconds, and a container may have its own uptime.
     let now = words[3].hasSuffix(".") ? nil : seconds(3)
     let exact = now.map { $0 - uptime + start } ?? .infinity
     let latest = (earliest...earliest + 2).contains(exact) ? exact : earliest + 2

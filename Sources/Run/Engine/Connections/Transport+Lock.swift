@@ -12,7 +12,7 @@ extension Transport {
   /// step.
   private var lockLimit: Duration { minimumTimeout.limit(.seconds(120)) }
 
-  /// Runs a script that changes the host, after those of other runs have ended.
+  /// Runs a script that changes the host, after the scripts of other runs have exited.
   /// - Throws: `Failure` (`locked`) if another run takes too long; the errors of `Transport.run`.
   package func runLocked(
     _ script: String,

@@ -12,7 +12,7 @@ package protocol ControlPlane: Sendable {
   /// Reads only the state directory.
   init(recordedBy stateReader: StateReader) async throws
 
-  /// Finds the control plane, and returns it with an observed state that has what was read.
+  /// Finds the control plane, and returns it with the observed state that was read.
   /// - Throws: `Failure` or `Failures`, also for a `PreflightCheck`.
   static func read(
     _ source: ControlPlaneSource,

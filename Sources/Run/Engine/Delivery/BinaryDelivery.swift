@@ -64,7 +64,8 @@ struct BinaryDelivery: Sendable {
     return try await runDownloads(wanted)
   }
 
-  /// Sends what is still missing, and returns all binaries with the digests that they have on each host.
+  /// Sends the binaries that are still missing, and returns all binaries with their digests on each
+  /// host.
   /// - Throws: `Failure` if this machine cannot fetch a file, and `Failures` if an upload fails.
   @discardableResult
   func complete(_ downloads: Downloads) async throws -> Binaries {
@@ -115,7 +116,7 @@ struct BinaryDelivery: Sendable {
   /// Returns the host that relays each missing binary: a host that has it, or else a host that
   /// needs it.
   ///
-  /// Members of etcd come last, because a busy network delays their heartbeats.
+  /// etcd members come last, because a busy network delays their heartbeats.
   private func sources(of missing: Binaries, having arrived: Binaries) -> Binaries {
     var open = Set(missing.values.joined().map(\.digest))
     var sources: Binaries = [:]
@@ -174,7 +175,7 @@ struct BinaryDelivery: Sendable {
     }
     if let first = failed.first {
       let reason = reasons[first].map { " (\(first): \($0))" } ?? ""
-      await events(.note("  \(NameList.of(failed)): cannot download, and get a copy\(reason)"))
+      await events(.note("  \(NameList.of(failed)): cannot download; copying instead\(reason)"))
     }
     return Downloads(arrived: arrived, missing: missing.without(done))
   }
@@ -193,7 +194,8 @@ struct BinaryDelivery: Sendable {
 }
 
 extension Binary {
-  /// Returns the binary as the host with these reports has it; nil if it has not arrived there.
+  /// Returns the binary as described by a host's download reports; nil if the host did not download
+  /// it.
   fileprivate func downloaded(by reports: [CacheTransfer.Report]) -> Binary? {
     guard let member else { return reports.contains(.verified(digest)) ? self : nil }
     for case .unpacked(let key, let found, let bytes, let start) in reports where key == member.key
@@ -215,14 +217,14 @@ extension [Binary] {
   /// The total size of the binaries in bytes.
   var size: Int { reduce(0) { $0 + $1.size } }
 
-  /// How long a transfer of all binaries may take: at least 100 kB/s must arrive.
+  /// The timeout for transferring all binaries, based on a minimum rate of 100 kB/s.
   var deadline: Duration { .seconds(60 + size / 100_000) }
 }
 
 extension [String: [Binary]] {
   fileprivate var digests: [String: Set<Digest>] { mapValues { Set($0.map(\.digest)) } }
 
-  /// Returns the other binaries, and only the hosts that have some.
+  /// Returns the binaries that are not in `digests`, omitting hosts that have none left.
   fileprivate func without(_ digests: [String: Set<Digest>]) -> Self {
     var rest = self
     for (host, some) in digests { rest[host]?.removeAll { some.contains($0.digest) } }

@@ -20,7 +20,7 @@ struct FastUpload: Sendable {
   ///
   /// Hosts share this machine's link and are measured one at a time, so more would take too long.
   private static let hostLimit = 8
-  /// Bytes a second: about what gzip packs and unpacks, and what a relay sends over 1 Gbit/s.
+  /// Bytes per second: about the speed of gzip and gunzip, and of a relay on a 1 Gbit/s link.
   private static let packingSpeed = 40e6
   private static let relaySpeed = 125e6
   /// The seconds that a session may need to start.
@@ -39,7 +39,7 @@ struct FastUpload: Sendable {
       guard let largest = binaries.first, largest.size > PackedFile.pieceSize else { continue }
       let arrived = try await fleet.all(of: [host]) { member -> Bool in
         let pieces = try await PackedUpload.pieces(on: member)
-        // If an earlier run left pieces on the host, let `PackedUpload` resume that upload.
+        // If an earlier run left chunks on the host, let `PackedUpload` resume that upload.
         if binaries.contains(where: { pieces.containsAny(of: $0.digest) }) { return false }
         return try await Self.send(largest, to: member, atLeast: speed)
       }
@@ -55,7 +55,8 @@ struct FastUpload: Sendable {
     return wanted.filter { rest[$0.key] != nil }
   }
 
-  /// Returns the bytes a second at which all uploads take as long as packing and copying would.
+  /// Returns the speed, in bytes per second, at which all uploads take as long as compressing and
+  /// relaying would.
   private static func neededSpeed(for binaries: [Binary]) -> Double {
     var seen: Set<Digest> = []
     let distinct: [Binary] = binaries.filter { seen.insert($0.digest).inserted }

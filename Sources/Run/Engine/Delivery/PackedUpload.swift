@@ -6,7 +6,8 @@ import Spec
 import Transport
 import Values
 
-/// Uploads binaries compressed and in pieces. Pieces that a host has from an earlier run stay.
+/// Uploads binaries compressed and in chunks, reusing the chunks that a host has from an earlier
+/// run.
 actor PackedUpload {
   private let store: ArtifactStore
   private let meter: TransferMeter
@@ -50,7 +51,7 @@ actor PackedUpload {
           do { try await self.send(binary, to: member, besides: pieces) } catch let failure
             as Failure
           {
-            // The script of a killed run may have finished the file, and has then deleted our pieces.
+            // The script of a killed run may have completed the file, and then deleted our chunks.
             guard failure.kind != .unreachable, try await self.isCached(binary, on: member) else {
               throw failure
             }
@@ -67,7 +68,7 @@ actor PackedUpload {
     }
   }
 
-  /// Uploads one binary, skipping the pieces that are `present` on the host.
+  /// Uploads one binary, skipping the chunks that are `present` on the host.
   ///
   /// If `present` is nil, the binary is uploaded whole and uncompressed.
   private func send(
@@ -131,6 +132,6 @@ actor PackedUpload {
 }
 
 extension Binary {
-  /// The name in the message about its upload.
+  /// The binary's name in upload messages.
   var uploadName: String { path.split(separator: "/").last.map(String.init) ?? path }
 }

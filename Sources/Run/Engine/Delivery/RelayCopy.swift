@@ -7,7 +7,7 @@ import Values
 
 /// Lets hosts copy binaries from each other.
 ///
-/// A failure is only a warning: an upload follows.
+/// A failure is only a warning, because the binaries are then uploaded instead.
 struct RelayCopy: Sendable {
   let cluster: ClusterSpec
   let fleet: Fleet

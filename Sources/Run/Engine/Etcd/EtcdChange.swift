@@ -6,14 +6,14 @@ package import Planner
 package import Spec
 import Values
 
-/// Runs the steps of etcd; each reads the member list first, so an interrupted run can continue.
+/// Runs the etcd steps; each reads the member list first, so an interrupted run can continue.
 package struct EtcdChange: Sendable {
   private let cluster: ClusterSpec
   private let fleet: Fleet
   private let healthCheck: HealthCheck
   private let state: StateDirectory
 
-  /// `cluster` has the release that the plan leads to.
+  /// `cluster` has the plan's target release.
   package init(cluster: ClusterSpec, fleet: Fleet, healthCheck: HealthCheck, state: StateDirectory)
   {
     self.cluster = cluster
@@ -101,13 +101,13 @@ package struct EtcdChange: Sendable {
     guard hashes.values.allSatisfy({ $0 == hashes[first] }) else {
       throw Failure(
         .step,
-        "etcd's members have different data, so the alarm CORRUPT stays",
+        "etcd's members have different data, so the CORRUPT alarm stays",
         why: hashes.map { "\($0.key) has \($0.value.short)" }.sorted().joined(separator: ", "),
         remedy: "`kubewright status` says which member to replace"
       )
     }
     try await healthCheck.clients.withEtcd(of: first) { try await $0.disarmCorruption() }
-    await done("disarmed the alarm CORRUPT")
+    await done("disarmed the CORRUPT alarm")
   }
 
   private func free(_ task: EtcdSpace, _ step: EtcdStep, _ remedy: Remedy) async throws {

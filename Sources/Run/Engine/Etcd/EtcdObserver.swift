@@ -62,7 +62,7 @@ package struct EtcdObserver: Sendable {
       if status?.isCorrupt == true { found.isCorrupt = true }
       let works: Bool = isHealthy || status?.alarm != nil && status?.hasLeader == true
       if works { found.healthy.insert(host) }
-      // The list of an unhealthy member may be outdated.
+      // An unhealthy member's member list may be outdated.
       guard found.members.isEmpty || works else { continue }
       found.connected = works ? connected ?? found.connected : nil
       found.members = members

@@ -7,7 +7,7 @@ import Manifests
 import Spec
 package import Values
 
-/// Reads the evidence that the API has.
+/// Reads diagnostic evidence from the API.
 struct APIReader: Sendable {
   typealias Node = (status: NodeStatus, evidence: NodeEvidence)
 
@@ -18,7 +18,7 @@ struct APIReader: Sendable {
     /// The data that the API did not return, each with the reason.
     var unchecked: [String] = []
 
-    /// Returns the items of an optional answer, and notes a missing one.
+    /// Returns the items of an optional response, and records a missing response as unchecked.
     fileprivate mutating func take<Item>(_ what: String, _ answer: Response<[Item]>) -> [Item] {
       if let why = answer.error { unchecked.append("\(what) (\(why))") }
       return answer.value ?? []
@@ -77,7 +77,7 @@ struct APIReader: Sendable {
     }
     async let waiting = optional { try await outcomes.waitingPods(on: running, at: now) }
     let others: [APIEvidence.Addon] = reading.take(
-      "Deployments of the system",
+      "system Deployments",
       try await deployments
     )
     reading.api.addons += others.filter { !known.contains($0.name) }
@@ -109,7 +109,7 @@ struct APIReader: Sendable {
     return reading
   }
 
-  /// Reads the named nodes alone.
+  /// Reads only the named nodes.
   func read(only names: [String]) async throws -> Reading {
     var reading: Reading = Reading()
     guard !names.isEmpty else { return reading }

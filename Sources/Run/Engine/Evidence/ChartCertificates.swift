@@ -19,7 +19,8 @@ struct ChartCertificates: Sendable {
   let api: KubernetesAPI
   var now = Timestamp.now()
 
-  /// The kinds that have a copy of a CA, which must be generated together with its certificates.
+  /// The object kinds that embed a copy of a CA, which must be generated together with its
+  /// certificates.
   private static let clients = [
     "MutatingWebhookConfiguration": "admissionregistration.k8s.io/v1",
     "ValidatingWebhookConfiguration": "admissionregistration.k8s.io/v1",

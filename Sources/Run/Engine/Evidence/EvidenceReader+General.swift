@@ -94,7 +94,7 @@ extension EvidenceReader {
     for (index, found) in zip(silent, renews) { evidence.hosts[index].renewsLease = found }
   }
 
-  /// Adds what `up` would change, if a finding recommends it.
+  /// Adds the changes that `up` would make, if a finding recommends `up`.
   package func addPlan(to evidence: inout Evidence) async throws {
     guard evidence.recommendsUp, stateReader.cluster.kubernetes.version != .unspecified else {
       return

@@ -17,7 +17,7 @@ package struct EvidenceReader: Sendable {
   let facts: [String: HostFacts]
   let cluster: ClusterSpec
 
-  /// A service that takes longer than `limit` counts as silent.
+  /// A service that takes longer than `limit` counts as unresponsive.
   package init(_ stateReader: StateReader, limit: Duration) throws {
     self.stateReader = stateReader
     self.limit = limit
@@ -73,9 +73,9 @@ package struct EvidenceReader: Sendable {
     return specs.map { (try? found[$0.name]?.get()) ?? HostEvidence($0) }
   }
 
-  /// Returns what is broken on some hosts.
+  /// Returns the faults of the named hosts.
   ///
-  /// It asks no other host, and the API only about their nodes.
+  /// It contacts no other host, and queries the API only for these hosts' nodes.
   func faults(of names: [String], _ clients: ClusterClients) async throws -> [String: [HostFault]] {
     let specs: [HostSpec] = cluster.hosts.filter { names.contains($0.name) }
     async let answer = Response(within: limit * 6) {
@@ -223,7 +223,7 @@ extension EtcdAPI {
     member.usedSize = status.usedSize
     member.isFull = status.isFull
     member.isCorrupt = status.isCorrupt
-    // A learner does not answer this.
+    // An etcd learner does not serve this request.
     if status.hasLeader { member.peers = (try? await members())?.flatMap(\.peerURLs) ?? [] }
     return member
   }

@@ -5,7 +5,7 @@ import Findings
 import Spec
 import Values
 
-/// Asks whether the API server, the controllers, the scheduler and the kubelets do their jobs.
+/// Checks whether the API server, the controllers, the scheduler and the kubelets work.
 ///
 /// It stores nothing in the cluster.
 struct OutcomeReader: Sendable {
@@ -38,7 +38,8 @@ struct OutcomeReader: Sendable {
     return failure.why
   }
 
-  /// Returns those of the first 500 Deployments on which the controller manager has not acted in time.
+  /// Returns the Deployments, among the first 500, that the controller manager has not reconciled
+  /// in time.
   func ignoredDeployments(at now: Timestamp) async throws -> [String] {
     let list: JSONValue? = try await api.get("/apis/apps/v1/deployments?limit=500")
     let suspects: [JSONValue] = (list?["items"]?.array ?? []).filter { deployment in

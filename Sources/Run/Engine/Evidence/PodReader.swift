@@ -9,7 +9,7 @@ import Values
 
 /// Reads the pods that fail because of a problem in the cluster.
 ///
-/// It never lists all pods: events and the status of workloads tell which ones to read.
+/// It never lists all pods: events and workload statuses determine which pods to read.
 struct PodReader: Sendable {
   /// By node name, the newest first.
   struct Warnings: Sendable {
@@ -109,7 +109,7 @@ struct PodReader: Sendable {
     return isStuck ? (node, StuckPod(pod, reason: reason, message: message)) : nil
   }
 
-  /// Returns the pods on `nodes` that are not ready, of the DaemonSets that nodes depend on.
+  /// Returns the unready pods on `nodes` that belong to DaemonSets that nodes depend on.
   func systemPods(on nodes: Set<String>) async throws -> [(node: String, pod: SystemPod)] {
     let namespaces: Set<String> = presetNamespaces.union(["kube-system"])
     let sets: [JSONValue] = try await api.list("/apis/apps/v1/daemonsets").filter { set in
@@ -134,7 +134,7 @@ struct PodReader: Sendable {
     }.flatMap(\.self)
   }
 
-  /// Returns the Deployments of the presets that lack pods, and those of kube-system that fail.
+  /// Returns the presets' Deployments that lack pods, and the failing Deployments in kube-system.
   func systemDeployments() async throws -> [APIEvidence.Addon] {
     guard cluster.manages(.addons) else { return [] }
     let ofPresets: Set<String> = presetNamespaces.subtracting(["kube-system"])
@@ -203,7 +203,7 @@ struct PodReader: Sendable {
     return Failure(.step, host: problem.node, cluster.redacting(text), remedy: problem.remedy)
   }
 
-  /// Whether a container has ended with an error twice in a row, which is not yet a back-off.
+  /// Whether a container has exited with an error twice in a row, without being in back-off yet.
   private static func crashesAgain(_ pod: JSONValue) -> Bool {
     let recent: String = Timestamp.now().advanced(bySeconds: -600).description
     let containers: [JSONValue] = ["initContainerStatuses", "containerStatuses"].flatMap {

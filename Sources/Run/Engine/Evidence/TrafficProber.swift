@@ -8,7 +8,7 @@ import Values
 
 /// Tests whether workers and their pods reach DNS, the API's Service and the pods of other workers.
 ///
-/// It starts no pod: the connections come from the network namespaces of pods that run.
+/// It starts no pod: the connections come from the network namespaces of running pods.
 struct TrafficProber: Sendable {
   struct Result: Sendable {
     var probes: [TrafficProbe] = []

@@ -5,12 +5,12 @@ import Components
 import Spec
 import Values
 
-/// A release that the catalog does not know yet.
+/// A release that is not in the catalog yet.
 struct NewRelease {
   let cluster: ClusterSpec
   let events: EventSink
 
-  /// Asks the binaries of such a release whether they accept their flags and configuration files.
+  /// Runs the release's binaries to check that they accept their flags and configuration files.
   ///
   /// The settings are rendered for the newest minor in the catalog, so they may be outdated.
   /// - Throws: `Failures` (`preflight`) with each setting that a binary rejects.
@@ -45,7 +45,7 @@ struct NewRelease {
       }
       if found.isEmpty, command.configuration != nil, try await !command.namesUnknownFields() {
         await events(
-          .note("warning: \(name) does not name unknown fields here, so they are not checked")
+          .note("warning: \(name) does not report unknown fields here, so they are not checked")
         )
       }
       faults += found.filter { !faults.contains($0) }

@@ -8,7 +8,7 @@ import Platform
 ///
 /// Both only log an unknown field, and would run without that setting.
 extension ServerCommand {
-  /// The names of the fields on all levels.
+  /// The names of all fields, including nested fields.
   var fields: [String] {
     (configuration ?? "").split(separator: "\n").compactMap { line in
       let word = line.split(separator: " ").first { $0 != "-" } ?? ""
@@ -45,8 +45,8 @@ extension ServerCommand {
 
   /// Returns a field with a similar name on the same level, if the binary accepts one.
   ///
-  /// No binary lists its fields. But Go keeps the tags of all structures in the binary, so these
-  /// are the candidates.
+  /// No binary lists its fields, but Go keeps all struct tags in the binary, so the tags are the
+  /// candidates.
   func successor(ofField field: String) async throws -> RejectedSetting.Setting? {
     guard configuration != nil, try await namesUnknownFields() else { return nil }
     var levels = field.split(separator: ".").map(String.init)
@@ -66,7 +66,7 @@ extension ServerCommand {
   /// A path that nobody can read or create.
   private static let nowhere = "/dev/null/kubewright"
 
-  /// Lets the binary read and validate a configuration, and nothing more.
+  /// Runs the binary so that it only parses and validates a configuration.
   private func read(_ text: String) async throws -> (unknown: [String], errors: [String]) {
     let answer: Response
     if component == .kubelet {
@@ -80,7 +80,7 @@ extension ServerCommand {
     } else {
       answer = try await run(["--config=/dev/stdin", "--write-config-to=/dev/null"], input: text)
     }
-    // Several errors come as `[one, another]`.
+    // Multiple errors are formatted as `[one, another]`.
     let errors = (answer.error ?? "").replacing("error: ", with: "").replacing(" path=", with: ", ")
       .filter { $0 != "[" && $0 != "]" }.split(separator: ", ").map(String.init)
     // Up to 1.22 at least, the binaries name only the first unknown field, without its parent path.

@@ -68,9 +68,9 @@ extension ServerCommand {
     /// The line that says why the binary failed; nil if it did not.
     var error: String? {
       guard exitCode != 0 else { return nil }
-      // `Error:`, or the letter of klog's levels.
+      // Matches `Error:`, or a klog severity letter.
       let line = log.last { $0.hasPrefix("Error") || $0.hasLevel("E") || $0.hasLevel("F") }
-      guard let line = line ?? log.last else { return "it ended with exit code \(exitCode)" }
+      guard let line = line ?? log.last else { return "it exited with code \(exitCode)" }
       // Strip the log header with its timestamp.
       return (line.firstRange(of: " err=") ?? line.firstRange(of: "] ")).map {
         String(line[$0.upperBound...])

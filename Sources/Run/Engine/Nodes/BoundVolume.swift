@@ -26,7 +26,7 @@ struct BoundVolume: Sendable {
 
   /// Returns the loss if all nodes that can use the volume are `leaving`.
   ///
-  /// `nodes` has the metadata of each.
+  /// `nodes` holds the metadata of each node.
   func loss(without leaving: Set<String>, among nodes: [JSONValue]) -> Loss? {
     let serving = nodes.filter(fits).compactMap { $0["name"]?.string }
     guard !serving.isEmpty, leaving.isSuperset(of: serving) else { return nil }

@@ -6,7 +6,7 @@ import Values
 
 /// The effect on pods of draining their nodes one after the other.
 struct DrainImpact: Sendable, Equatable {
-  /// The pods that leave, by node.
+  /// The pods that are evicted, by node.
   private(set) var leaving: [String: [NodePod]] = [:]
   private(set) var warnings: [String] = []
 
@@ -98,9 +98,9 @@ struct DrainImpact: Sendable, Equatable {
 }
 
 extension ClusterClients {
-  /// Finds out what draining `nodes` would do, of which those in `ending` leave the cluster.
+  /// Predicts the effect of draining `nodes`; `ending` names the nodes that also leave the cluster.
   ///
-  /// The nodes `staying` take the pods.
+  /// The pods are rescheduled onto the nodes in `staying`.
   func podMoves(
     of nodes: [String],
     ending: Set<String>,
@@ -109,7 +109,7 @@ extension ClusterClients {
   ) async throws -> DrainImpact {
     guard !nodes.isEmpty else { return DrainImpact(of: [], pods: [], room: [:], blocked: [:]) }
     return try await withAnyAPI { api in
-      // Finished pods neither move nor take room, and Jobs leave thousands of them.
+      // Finished pods are not evicted and use no capacity, and Jobs leave thousands of them.
       let unfinished: String = "status.phase!=Succeeded,status.phase!=Failed".percentEncoded
       let pods = try await api.skim("/api/v1/pods?fieldSelector=\(unfinished)") { NodePod($0) }
       let room = try await api.skim("/api/v1/nodes") { node in

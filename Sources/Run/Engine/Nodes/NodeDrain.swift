@@ -11,15 +11,15 @@ import Values
 /// restarts.
 struct NodeDrain: Sendable {
   let clients: ClusterClients
-  /// How long the pods of one node may take.
+  /// The drain timeout for one node.
   let timeout: Duration
-  /// The workloads whose pods leave although their budgets forbid it.
+  /// The workloads whose pods are removed even if their disruption budgets forbid it.
   var tolerated: Set<String> = []
   let events: EventSink
 
   /// Drains the nodes all at once; returns the names of those that were Ready.
   ///
-  /// If one cannot be drained, all are uncordoned again.
+  /// If one node cannot be drained, all nodes are uncordoned again.
   /// - Throws: `Failure` (`deadline`) if no node can take the pods, or with the pods that are left
   ///   and the budgets that keep them.
   func run(_ drain: Drain) async throws -> [String] {
@@ -41,7 +41,7 @@ struct NodeDrain: Sendable {
     throw error
   }
 
-  /// Waits until the pods have somewhere to go; returns the nodes that still need their drain.
+  /// Waits until another node can accept the pods; returns the nodes that still need to be drained.
   private func awaitTakers(for drain: Drain) async throws -> [NodeStatus] {
     // Keep the wait short: a starting node is Ready in seconds, and a failed one needs manual
     // repair.
@@ -55,7 +55,7 @@ struct NodeDrain: Sendable {
       guard let pod = pods.first(where: \.moves) else {
         return found.filter { drain.isDue(RunningCluster.Node($0)) }
       }
-      let why = "no other node is Ready, uncordoned and without further taints"
+      let why = "no other node is Ready, uncordoned and free of additional taints"
       guard try await poll.again(why) else {
         throw Failure(
           .deadline,
@@ -68,7 +68,7 @@ struct NodeDrain: Sendable {
     }
   }
 
-  /// Cordons `node`, and waits until its pods have left.
+  /// Cordons `node`, and waits until its pods are evicted.
   private func drain(_ node: NodeStatus, for reason: Drain.Reason) async throws {
     let keepsPods: Bool = reason.stays && node.isCordonedByOthers
     let pinned: Set<String>? = keepsPods ? try await clients.claims(boundTo: [node.name]) : nil

@@ -29,7 +29,7 @@ extension KubernetesAPI {
     }
   }
 
-  /// Returns the other subjects of a binding; nil if it does not have `user`.
+  /// Returns a binding's subjects other than `user`; nil if `user` is not a subject.
   func subjects(at path: String, without user: String) async throws -> [JSONValue]? {
     let all: [JSONValue] = try await get(path)?["subjects"]?.array ?? []
     let others: [JSONValue] = all.filter { $0["name"]?.string != user }

@@ -25,7 +25,7 @@ struct AWSIdentities: Sendable, Equatable {
     )
   }
 
-  /// Returns all known identities in a line.
+  /// Returns all known identities as one line.
   func summary(of cluster: ClusterSpec, facts: [String: HostFacts]) -> String? {
     var hosts: [String: [String]] = [:]
     for host in cluster.hosts {
@@ -46,8 +46,9 @@ extension AWSIdentities {
   /// Adds the instances' names and tags from EC2 to `facts`, and finds the operator's identity.
   ///
   /// EKS names a node after EC2's private DNS name. The name in the instance metadata differs if
-  /// the VPC has its own domain. If the spec describes the whole cluster, EC2 is asked only then.
-  /// Without its answer, the name is that of an earlier run, or else the one in the metadata.
+  /// the VPC has its own domain. If the spec describes the whole cluster, EC2 is queried only in
+  /// that case. If EC2 does not answer, the name comes from an earlier run, or else from the
+  /// metadata.
   ///
   /// - Throws: `Failure`, except for missing permission or if the spec describes the cluster.
   init(
@@ -95,7 +96,7 @@ extension AWSIdentities {
       do {
         let ec2 = try aws.ec2(try await aws.region().value)
         let known = try await ec2.instances(instances.map(\.id), naming: awaited)
-        let unchecked = "EC2 does not know the instance"
+        let unchecked = "EC2 cannot find the instance"
         return (known, AWSIdentities(caller: await caller, unchecked: unchecked))
       } catch let error as ServiceError where error.reason == .accessDenied {
         let failure = await aws.named(error).failure

@@ -35,7 +35,7 @@ extension ClusterSpec {
     return named.filter { !software.contains($0) }.map { idle -> String in
       let why: String =
         idle == .runc || idle == .containerd
-        ? "hosts have their runtime from packages; run `kubewright reboot --update`, or set runtime.containerd.source to project"
+        ? "hosts install their runtime from packages; run `kubewright reboot --update`, or set runtime.containerd.source to project"
         : "Kubewright does not install it in this cluster"
       return "\(idle.key) has no effect: \(why)"
     }
@@ -102,7 +102,7 @@ extension ClusterSpec {
 }
 
 extension ArtifactSource {
-  /// Converts a source of the spec.
+  /// Converts an artifact source from the spec.
   package init(_ source: ArtifactsSpec.Source) {
     self =
       switch source {

@@ -49,7 +49,7 @@ struct ClusterReader {
     }
     running.readyAtPreviousServer = try await readyAtPreviousServer()
     if running.etcd.isEmpty {
-      // The spec may move all etcd members to new hosts, so ask the hosts without the role too.
+      // The spec may move all etcd members to new hosts, so also query hosts without the etcd role.
       running.etcd = try await etcdReleases(on: cluster.hosts.filter { !$0.roles.contains(.etcd) })
     }
     // Fall back to the installed binaries, but only if etcd has data. Without data, no API server

@@ -18,7 +18,7 @@ struct DepartedHosts {
   let fleet: Fleet
   let clients: ClusterClients
 
-  /// Returns the departed hosts with the nodes that the observed state has found to be lost.
+  /// Returns the departed hosts, and the nodes that the observed state marks as lost.
   func leaving(_ observedState: ObservedState) async throws -> ObservedState.Leaving {
     var leaving: ObservedState.Leaving = observedState.leaving ?? ObservedState.Leaving()
     let known = try state.previousHosts(in: observedState).filter { fleet[$0.name] != nil }

@@ -97,7 +97,7 @@ package struct EKSDiscovery: Sendable {
     )
   }
 
-  /// Returns the cluster that the instances' tags name.
+  /// Returns the cluster that the instances are tagged with.
   /// - Throws: `Failure` (`preflight`) if they name more than one.
   private func tagged(
     _ spec: EKSSpec,

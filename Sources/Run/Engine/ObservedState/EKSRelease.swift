@@ -32,7 +32,7 @@ extension ClusterSpec {
       )
     }
     let found = try await spec.withAWS(region: nil) {
-      // With a known endpoint and authority, discovery would skip the request that has the version.
+      // With a known endpoint and CA, discovery would skip the request that returns the version.
       try await ClusterDiscovery(.init(cluster: spec.cluster), context: $0)
     }
     guard let minor = found.version else {

@@ -61,7 +61,7 @@ struct EndpointCheck: Sendable {
     }
   }
 
-  /// Checks that the API servers keep their port, where the load balancer finds them.
+  /// Checks that the API servers keep the port that the load balancer forwards to.
   private func requirePort(of endpoint: Endpoint, _ facts: [String: HostFacts]) throws {
     let ports = cluster.hosts(with: .controlPlane).flatMap { facts[$0.name]?.listening ?? [] }
       .filter { $0.binary == "kube-apiserver" }.map(\.port)
@@ -69,7 +69,7 @@ struct EndpointCheck: Sendable {
     throw Failure(
       .preflight,
       "the API servers would stop listening on port \(port), where \(endpoint) expects them",
-      why: "the spec has them listen on port \(apiPort)",
+      why: "the spec sets their port to \(apiPort)",
       remedy: "set controlPlane.apiPort to \(port)"
     )
   }
@@ -107,7 +107,7 @@ struct EndpointCheck: Sendable {
       _ = try await clients.withAPI(at: "127.0.0.1:\(port)") { try await $0.readiness() }
       return .ours
     } catch is Failure {
-      // Through a forward, refused and dropped connections look the same.
+      // Through a port forward, refused and dropped connections look the same.
       let shown = await PeerCertificate.of(host: "127.0.0.1", port: port)
       return shown.map { .foreign($0.description) } ?? .silent
     }

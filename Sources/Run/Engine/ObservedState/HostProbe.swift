@@ -33,9 +33,9 @@ package struct HostProbe: Sendable {
       .compactMapValues { try? $0.get() }
   }
 
-  /// Returns the hosts that a run leaves out, with the reason.
+  /// Returns the hosts that a run skips, with the reason.
   ///
-  /// A broken host must not keep others from their new certificates. New clusters need all their
+  /// A broken host must not block certificate renewal on other hosts. New clusters need all their
   /// hosts, and the planner decides which changes are safe without a server.
   /// - Throws: `Failures` if another host does not answer, or has lost a disk.
   func skipped(by probed: Fleet.Outcomes<ProbeResult>, for intent: Intent = .up) throws -> [String:
@@ -77,7 +77,7 @@ package struct HostProbe: Sendable {
     return skipped
   }
 
-  /// Returns the hosts on which a data directory has lost its file system.
+  /// Returns the hosts on which the file system of a data directory is missing.
   private func lostDisks(_ answers: Fleet.Outcomes<ProbeResult>) -> [String: Failure] {
     // Ignore damaged recorded facts, which a run will replace. fstab still lists the expected
     // mounts.
@@ -174,7 +174,7 @@ package struct HostProbe: Sendable {
   private func findAdoptedData(of member: Fleet.Member, _ facts: inout HostFacts) async throws {
     let record = try state.etcd()
     if let found = facts.etcdData {
-      // Neither foreign data nor the previous data of a host that was reset may enter the cluster.
+      // Do not adopt foreign data, or the previous data of a host that was reset.
       if record.adoptedData(of: member.spec.name) != found { facts.etcdData = nil }
       return
     }

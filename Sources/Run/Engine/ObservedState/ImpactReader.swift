@@ -40,7 +40,8 @@ struct ImpactReader {
     return observedState.with(services: services)
   }
 
-  /// Returns the observed state with what `reset` does to pods and volumes; it also works without the API.
+  /// Returns the observed state with the impact of `reset` on pods and volumes; it also works
+  /// without the API.
   func added(toReset observedState: ObservedState) async throws -> ObservedState {
     try await ReplacedMachineCheck(clients: clients).run(observedState)
     let leaving = Removal(observedState).nodes
@@ -50,7 +51,7 @@ struct ImpactReader {
     return try await addingMoves(leaving: leaving, to: observedState.with(moves))
   }
 
-  /// Reads the nodes, and whether an operator of EKS may drain them.
+  /// Reads the nodes and, on EKS, whether the operator may drain them.
   func nodes(of cluster: ClusterSpec) async throws -> ObservedState.Moves {
     let isAdmin = cluster.manages(.allNodes)
     var moves = ObservedState.Moves()
@@ -75,7 +76,7 @@ struct ImpactReader {
     do {
       moves.strandedVolumes = try await clients.volumes(strandedWithout: Set(leaving))
     } catch let failure as Failure where failure.kind.isAccessDenied {
-      warnings.append("you may not list volumes, so local ones may be stranded unnoticed")
+      warnings.append("no permission to list volumes, so stranded local volumes go undetected")
     }
     let release = (observedState.route.last ?? observedState.cluster).kubernetes.version
     let steps =

@@ -14,7 +14,7 @@ struct InstalledCluster: Sendable, Equatable {
   /// The DNS server of its pods.
   var dnsServer: IPAddress?
 
-  /// Reads the output of `ImmutableHostSettings.installationScript`.
+  /// Parses the output of `ImmutableHostSettings.installationScript`.
   init(_ output: String) {
     for line in output.split(separator: "\n") {
       guard let last = line.split(separator: " ").last.map(String.init) else { continue }
@@ -26,7 +26,7 @@ struct InstalledCluster: Sendable, Equatable {
     }
   }
 
-  /// Whether the host has the same addresses for services as `network`.
+  /// Whether the host's Service addresses match `network`.
   fileprivate func has(_ network: NetworkSpec) -> Bool {
     serviceNetwork?.base == network.serviceCIDR.base || dnsServer == network.dnsServiceAddress
   }

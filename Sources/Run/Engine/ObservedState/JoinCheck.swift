@@ -13,11 +13,11 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The reasons why a host has not joined its EKS cluster, as the host itself finds them.
+/// The reasons why a host has not joined its EKS cluster, as diagnosed on the host.
 package struct JoinCheck: Sendable, Equatable {
   /// Whether the cluster reports the node as Ready.
   package let isReady: Bool
-  /// The problems, in the order in which a host joins: the first one may cause the others.
+  /// The problems, in the order of the join steps: the first problem may cause the others.
   package let findings: [Failure]
   /// Why the cluster does not accept the host's AWS credentials.
   let rejections: [Failure]

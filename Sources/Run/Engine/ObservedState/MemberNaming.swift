@@ -5,7 +5,7 @@ import Components
 import Resources
 import Values
 
-/// How a plan identifies the binaries that are members of published archives.
+/// How a plan identifies binaries that are extracted from published archives.
 package enum MemberNaming: Sendable {
   /// By the archive's digest, so that this machine need not fetch the archive.
   case archive
@@ -16,7 +16,7 @@ package enum MemberNaming: Sendable {
 }
 
 extension ArtifactStore {
-  /// Returns the binaries as components need them, by name.
+  /// Returns the binaries in the form that components use, by name.
   func binaryFiles(
     _ stored: [ArtifactName: StoredArtifact],
     naming: MemberNaming,

@@ -15,7 +15,8 @@ extension [String: HostFacts] {
 
   /// Gives instances the private DNS name that EC2 reported to an earlier run.
   ///
-  /// It lasts as long as the instance. The name in the metadata follows the VPC's DHCP options.
+  /// That name lasts as long as the instance, whereas the name in the metadata changes with the
+  /// VPC's DHCP options.
   mutating func keepNodeNames(of recorded: Self) {
     let previous = recorded.values.compactMap(\.instance)
       .filter { InstanceIdentity.isPrivateDNSName($0.hostname) }

@@ -22,12 +22,13 @@ package struct Observer: Sendable {
   /// The previous addresses of hosts that an earlier plan of the run has moved.
   package var moved: [String: IPAddress] = [:]
   package var naming = MemberNaming.archive
-  /// The workers on which this run has failed, and which it leaves out from now on.
+  /// The workers on which this run has failed, and which it skips from now on.
   package var failed: [String: Failure] = [:]
   package var scope: PlanScope = .everything
-  /// The workers to rebuild, besides those whose rebuild an earlier run has left unfinished.
+  /// The workers to rebuild, in addition to the workers with an unfinished rebuild from an earlier
+  /// run.
   package var rebuilds: [String] = []
-  /// Why the run leaves out manifests and charts from now on.
+  /// Why the run skips manifests and charts from now on.
   package var applicationFailures: [Failure] = []
 
   private var cluster: ClusterSpec { stateReader.cluster }
@@ -169,7 +170,7 @@ package struct Observer: Sendable {
     )
   }
 
-  /// Reads the machines that join and the servers, and on other workers only the lists of nodes.
+  /// Reads the joining machines and the servers in full, and only the node lists on other workers.
   private func observeNewcomers() async throws -> ObservedCluster {
     let (found, controlPlane) = try await hostsAndControlPlane()
     var observedState: ObservedState = found.advanced()
@@ -266,7 +267,7 @@ package struct Observer: Sendable {
     return ObservedState(cluster, record: record)
   }
 
-  /// Adds the hosts' resources to their facts, and asks neither etcd nor the API.
+  /// Adds the hosts' resources to their facts, without querying etcd or the API.
   package func observeHosts(of preflight: ObservedState) async throws -> ObservedCluster {
     let (drafted, controlPlane) = try await cluster.controlPlaneType.read(
       .draft(intent),

@@ -8,8 +8,8 @@ extension Fleet {
   /// How many connections a host tries at the same time.
   private static let probeLimit: Int = 64
 
-  /// Lets new hosts and the others try each other's ports, and returns warnings.
-  /// - Throws: `Failures` (`preflight`) if a connection fails without which a host cannot join.
+  /// Probes the ports between new hosts and the other hosts, and returns warnings.
+  /// - Throws: `Failures` (`preflight`) if a connection that a host needs to join fails.
   func checkPorts(_ observedState: ObservedState) async throws -> [String] {
     let probes: [PortProbe] = PortProbe.all(in: observedState.cluster, facts: observedState.facts)
     // Retry the failures once: a single timeout may come from a lost packet or a busy host.

@@ -9,7 +9,7 @@ package import Values
 
 /// The inputs from this machine that are needed to observe a cluster.
 ///
-/// Simulations replace it, and leave the hosts and the cluster to their own transports.
+/// Simulations replace these inputs; hosts and the cluster are simulated by their own transports.
 package struct ReaderInputs: Sendable {
   package var credentials: any CredentialStore
   /// Returns the binaries for a cluster, by architecture and name; nil to take them from the artifact

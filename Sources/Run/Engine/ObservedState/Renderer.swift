@@ -16,7 +16,7 @@ package struct Renderer: Sendable {
   let artifactEvents: @Sendable (ArtifactEvent) async -> Void
   let inputs: ReaderInputs
 
-  /// Returns the context of each host whose facts the observed state has.
+  /// Returns the context of each host that has facts in the observed state.
   func contexts(
     _ observedState: ObservedState,
     _ controlPlane: any ControlPlane,

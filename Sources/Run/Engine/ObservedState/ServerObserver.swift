@@ -37,7 +37,7 @@ struct ServerObserver: Sendable {
     if intent == .up { servers.lacksBuiltInRoles = try await lacksBuiltInRoles(running) }
     var observedState: ObservedState = hosts.with(servers)
     try PreflightCheck.check(.runningCluster, of: observedState, for: intent)
-    // A restore has a step of its own for lost nodes.
+    // A restore handles lost nodes in a separate step.
     if intent == .up || intent == .rotate {
       observedState = observedState.with(
         ObservedState.Leaving(lostNodes: observedState.displacedNodes)
@@ -83,7 +83,7 @@ struct ServerObserver: Sendable {
     } ?? false
   }
 
-  /// Tries the endpoint, and warns of servers and nodes that the spec does not have.
+  /// Probes the endpoint, and warns about servers and nodes that are not in the spec.
   private func checkingAddresses(of found: ObservedState.Servers, _ observedState: ObservedState)
     async throws
     -> ObservedState.Servers
@@ -96,7 +96,7 @@ struct ServerObserver: Sendable {
     // Count only a failure seen from a worker: control plane hosts use their local API server.
     servers.isEndpointBroken =
       endpoint?.host.map { !observedState.apiServers.contains($0) } ?? false
-    // The API lists a server's previous address until its lease ends.
+    // The API lists a server's previous address until its lease expires.
     let previous = Set(observedState.previousAddresses.values)
     servers.running?.apiServers.removeAll(where: previous.contains)
     // Do not warn about hosts that were removed from the spec; `DepartedHosts` handles them.

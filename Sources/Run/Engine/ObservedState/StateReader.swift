@@ -13,7 +13,7 @@ import Values
 package struct ObservedCluster: Sendable {
   package internal(set) var observedState: ObservedState
   let objects: ObjectReader
-  /// nil for a reset, which also works without one.
+  /// nil for a reset, which also works without a control plane.
   var controlPlane: (any ControlPlane)?
   /// Whether a changed node stays cordoned until its host passes the comparison with its baseline.
   ///
@@ -31,7 +31,7 @@ package struct StateReader: Sendable {
   let cluster: ClusterSpec
   package var state: StateDirectory
   let fleet: Fleet
-  /// The hosts that have left the spec, as far as they are known.
+  /// The known hosts that were removed from the spec.
   package let previous: Fleet
   package let artifacts: ArtifactStore
   private(set) var events: EventSink
@@ -129,10 +129,10 @@ package struct StateReader: Sendable {
     try await cluster.controlPlaneType.init(recordedBy: self)
   }
 
-  /// Returns what the hosts `names` (or all) would get, without reading their current state.
+  /// Returns the desired state of the hosts `names` (or all), without reading their current state.
   ///
   /// It uses the facts that an earlier run recorded, or else `given`, and contacts only hosts
-  /// without either. `save` keeps the keys that it has drafted.
+  /// without either. `save` stores newly generated keys.
   package func draft(
     of names: [String]? = nil,
     given: HostFacts? = nil,

@@ -46,7 +46,7 @@ extension UserFiles {
     else { return }
     throw Failure(
       .invalidInput,
-      "\(file.key) names \(file.path), which has keys of a cluster",
+      "\(file.key) names \(file.path), which contains a cluster's keys",
       why: "these keys must not leave the state directory",
       remedy: "for a kubeconfig with fewer permissions, run `kubewright kubeconfig --user NAME`"
     )

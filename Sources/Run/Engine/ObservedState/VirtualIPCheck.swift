@@ -6,8 +6,9 @@ import Spec
 import Values
 
 extension Fleet {
-  /// Asks a control-plane host whether another machine has a virtual IP that is new in the spec.
-  /// - Throws: `Failure` (`preflight`) if one does.
+  /// Checks from a control plane host that no other machine uses a virtual IP that is new in the
+  /// spec.
+  /// - Throws: `Failure` (`preflight`) if the address is in use.
   func requireFreeVirtualIP(of cluster: ClusterSpec, facts: [String: HostFacts]) async throws {
     let conflicts = VirtualIPConflicts(cluster: cluster, facts: facts)
     guard let (host, script) = conflicts.question, let member = self[host] else { return }

@@ -35,7 +35,7 @@ package struct PoolClient: Sendable {
   private static func postings(of group: OpenGroup, _ api: KubernetesAPI) async throws -> [Posting]
   {
     let collection: String = "/api/v1/namespaces/\(JoinAccess.namespace(of: group.name))/configmaps"
-    // Use small pages, because each ConfigMap can have 1 MiB. A quota limits their number.
+    // Use small pages, because each ConfigMap can be up to 1 MiB. A quota limits their number.
     let query: String = "?limit=8&fieldSelector=metadata.name%21%3Dkube-root-ca.crt"
     var found: [Posting] = []
     var rest: String = ""
@@ -95,7 +95,7 @@ package struct PoolClient: Sendable {
     return Dictionary(pairs) { $1 }
   }
 
-  /// Returns the `nodes` without which a volume would be lost.
+  /// Returns the `nodes` whose removal would lose a volume.
   package func nodesWithVolumes(among nodes: [String]) async throws -> Set<String> {
     guard try await !clients.volumes(strandedWithout: Set(nodes)).isEmpty else { return [] }
     var found: Set<String> = []

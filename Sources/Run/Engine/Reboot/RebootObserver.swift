@@ -8,7 +8,7 @@ import Resources
 import Spec
 import Values
 
-/// Reads what a reboot needs to know.
+/// Reads the state that is needed to plan a reboot.
 ///
 /// It compares nothing with the spec, and changes nothing.
 package struct RebootObserver: Sendable {

@@ -72,7 +72,7 @@ struct Rebooter: Sendable {
           of: observedState.cluster.name,
           events
         )
-        // The shutdown may end the script with a signal.
+        // The shutdown may kill the script with a signal.
         if result.exitCode < 128 {
           try await require(result, on: host, or: "cannot reboot")
           isTold = true
@@ -91,7 +91,7 @@ struct Rebooter: Sendable {
     _ = try await fleet.all(of: hosts) { try await wait(for: $0) { _ in nil } }
   }
 
-  /// Passes the host's boot ID to `check`, until that returns no reason to wait.
+  /// Polls `check` with the host's boot ID until it returns no reason to wait.
   private func wait(for member: Fleet.Member, _ check: (String) async throws -> String?)
     async throws
   {
@@ -108,7 +108,7 @@ struct Rebooter: Sendable {
       if try await poll.again(reason, after: .seconds(2)) { continue }
       var failure = poll.failure(reason)
       failure.recommend(
-        "look at its console, and \(.runAgain) when it is back; no further host was rebooted"
+        "check its console, and \(.runAgain) when it is back; no further host was rebooted"
       )
       throw failure
     }

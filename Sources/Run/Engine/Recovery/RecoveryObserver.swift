@@ -75,7 +75,7 @@ package struct RecoveryObserver: Sendable {
     return RecoverableFiles(of: member.spec, output: result.standardOutput)
   }
 
-  /// Compares the servers with the keys that the state directory has by now.
+  /// Compares the servers with the keys that are now in the state directory.
   package func servers(of hosts: ObservedState) async throws -> (
     ObservedCluster, AccessRecoverySteps
   ) {

@@ -5,7 +5,8 @@ import Objects
 import Values
 
 extension ClusterClients {
-  /// Removes the CAs that the state directory no longer trusts from those published in the API.
+  /// Removes the CAs that the state directory no longer trusts from the CA bundles published in the
+  /// API.
   ///
   /// Call this only when no API server still trusts them, or it would publish them again.
   package func withdrawPreviousAuthorities() async throws {

@@ -6,7 +6,7 @@ import Values
 /// Finds the running pods that a restart of all workloads has not replaced.
 struct OldPods {
   private enum PodOutcome {
-    /// Its workload or its operator starts another one if it is deleted.
+    /// The pod's controller or operator recreates it if it is deleted.
     case replaceable
     /// It cannot restart safely, because a pod of its workload has no usable node.
     case stranded
@@ -96,7 +96,7 @@ struct OldPods {
     )
   }
 
-  /// Returns nil for a pod that is new, or does not run.
+  /// Returns nil for a pod that is new or not running.
   private func outcome(of object: JSONValue, _ mark: String, _ stranded: Set<String>) -> PodOutcome?
   {
     let pod: NodePod = NodePod(object)

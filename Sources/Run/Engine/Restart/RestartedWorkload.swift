@@ -21,7 +21,7 @@ struct RestartedWorkload: Sendable {
   /// Why the workload does not replace all pods by itself.
   var blocker: String?
   private let readyBefore: Int?
-  /// Whether its rollout may stop a pod before the successor is ready.
+  /// Whether its rollout may stop a pod before the replacement is ready.
   let losesPods: Bool
   private let usesHostNetwork: Bool
   private let installsNetwork: Bool
@@ -42,7 +42,7 @@ struct RestartedWorkload: Sendable {
     )
   }
 
-  /// Reads an item of a list, which does not name its kind.
+  /// Parses an item of a list response, which has no `kind` field.
   init(_ object: JSONValue, _ kind: Workload.Kind) {
     let metadata = object["metadata"]
     let spec = object["spec"]

@@ -7,10 +7,10 @@ import Spec
 import Transport
 import Values
 
-/// Replaces all pods that a controller made, one workload at a time in each namespace.
+/// Replaces all pods that have a controller, one workload at a time in each namespace.
 ///
-/// Processes in pods read the cluster's CA and their tokens when they start. Running it again
-/// restarts nothing twice, and first waits for what the last run has restarted.
+/// Processes in pods read the cluster's CA and their tokens at startup. A repeated run restarts
+/// nothing twice, and first waits for the workloads that the last run restarted.
 package struct WorkloadRestart: Sendable {
   /// The reason for restarting the pods.
   package enum Purpose: String, Sendable {
@@ -75,9 +75,10 @@ package struct WorkloadRestart: Sendable {
     serverAge = try await stateReader.fleet.apiStarts(on: servers).values.map(\.age).min()
   }
 
-  /// Workloads that cannot restart only cause a warning, as long as no pod of theirs runs.
-  /// - Throws: `Failure` if a workload breaks by the restart, if its budget forbids the restart, or if
-  ///   running pods of workloads are still the old ones. These would lose the API with the previous CA or key.
+  /// Workloads that cannot restart only cause a warning, as long as none of their pods are running.
+  /// - Throws: `Failure` if the restart breaks a workload, if a disruption budget forbids the
+  ///   restart, or if old pods are still running. Old pods would lose API access when the previous
+  ///   CA or key is removed.
   package func run() async throws {
     await events(.phase("restart all workloads"))
     try await awaitClients()
@@ -149,7 +150,8 @@ package struct WorkloadRestart: Sendable {
     try await old.requireNone(before: mark, stranded: stranded)
   }
 
-  /// Returns what a plan says about the workloads that do not replace their pods; none without the API.
+  /// Returns plan warnings about workloads that do not replace their pods; empty if the API is
+  /// down.
   package static func warnings(_ clients: ClusterClients, tolerated: Set<String>) async throws
     -> [String]
   {
@@ -193,7 +195,7 @@ package struct WorkloadRestart: Sendable {
     return left
   }
 
-  /// Sets the annotation of a workload and that of its pods; returns why the API refuses.
+  /// Annotates a workload and its pod template; returns the reason if the API rejects the patch.
   private func patch(_ workload: RestartedWorkload, own: String?, pods: String?) async throws
     -> String?
   {
@@ -220,7 +222,8 @@ package struct WorkloadRestart: Sendable {
     }
   }
 
-  /// Waits until the API would evict a pod of each workload whose rollout stops pods first.
+  /// Waits until disruption budgets allow an eviction for each workload whose rollout stops pods
+  /// before replacing them.
   private func awaitBudgets(of round: [RestartedWorkload]) async throws {
     let limit: Duration = .seconds(clients.cluster.upgrade.drainTimeout)
     let loop = WorkloadWait(

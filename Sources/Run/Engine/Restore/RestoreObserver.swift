@@ -72,7 +72,8 @@ package struct RestoreObserver: Sendable {
     var restored = hosts.record
     var facts = hosts.facts
     restored.etcd = record.etcd
-    // The restored data replaces that of an adopted cluster, so `up` must not take the latter over.
+    // The restored data replaces an adopted cluster's data, so `up` must not take that cluster
+    // over.
     for host in facts.keys { facts[host]?.etcdData = nil }
     let observedState: ObservedState = hosts.with(restored).with(facts: facts)
     var found: ObservedCluster = try await observer.observeHosts(of: observedState)

@@ -61,7 +61,8 @@ package struct RestoreValidator: Sendable {
     return report
   }
 
-  /// Removes the new data, and `withBinaries` the binaries that were sent, even in a cancelled run.
+  /// Removes the new data and, if `withBinaries` is set, the uploaded binaries, even in a cancelled
+  /// run.
   package func discard(withBinaries: Bool) async {
     let sent: [String: [Binary]] =
       withBinaries && observedState.restore == nil ? observedState.newBinaries : [:]

@@ -70,7 +70,7 @@ struct Restorer: Sendable {
 }
 
 extension Failures {
-  /// The failures in an error; none if it is of another type.
+  /// The failures that an error contains; empty for other error types.
   package init(in error: any Error) {
     self = error as? Failures ?? Failures([error as? Failure].compactMap(\.self))
   }

@@ -79,7 +79,7 @@ package struct ClusterSecrets {
     return nil
   }
 
-  /// Adds a file's contents without the line breaks at its end.
+  /// Adds a file's contents without trailing newlines.
   private mutating func add(line bytes: [UInt8]) {
     values.append(Sensitive(bytes.reversed().drop { $0 == 0x0A || $0 == 0x0D }.reversed()))
   }
@@ -95,7 +95,7 @@ package struct ClusterSecrets {
 }
 
 extension ClusterSpec {
-  /// Returns the output of a process on a host, without the secrets that it may quote.
+  /// Returns the output of a process on a host, with secrets redacted.
   package func redacting(_ log: String) -> String {
     Redactor(ClusterSecrets(of: self, state: nil).values).redact(log)
   }

@@ -12,7 +12,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The data needed to find a host after it has left the spec.
+/// The data needed to find a host after it is removed from the spec.
 package struct KnownHost: Sendable, Equatable, Codable {
   package var name: String
   package var ssh: SSHSpec
@@ -21,7 +21,7 @@ package struct KnownHost: Sendable, Equatable, Codable {
   package var roles: [Role]
   /// Whether the user has confirmed the host's removal, which has not finished yet.
   package var isLeaving = false
-  /// The ID of its machine; nil until a run has found or given one.
+  /// The ID of its machine; nil until a run has read or assigned the ID.
   package var machine: String?
   /// The host's membership in an open group; nil for a host that the spec lists.
   package var membership: Membership?
@@ -40,7 +40,7 @@ package struct KnownHost: Sendable, Equatable, Codable {
     HostSpec(name: name, ssh: ssh, nodeIP: nodeIP, roles: Set(roles))
   }
 
-  /// Whether `facts` are those of this host's machine, and not of another one at its address.
+  /// Whether `facts` come from this host's machine, and not from another machine at its address.
   func isMachine(with facts: HostFacts, in observedState: ObservedState) -> Bool {
     guard facts.manifestCluster == observedState.cluster.name,
       facts.clusterCA == observedState.authority
@@ -113,7 +113,7 @@ extension StateRecord {
 }
 
 extension StateDirectory {
-  /// The hosts of this and of earlier specs, sorted by name.
+  /// The hosts of the current and earlier specs, sorted by name.
   package func knownHosts() throws -> [KnownHost] {
     try read().hosts.filter { !distrusted.contains($0.name) }
   }
@@ -205,8 +205,9 @@ extension StateDirectory {
 
   /// Adds the hosts of the spec.
   ///
-  /// Until `up` is done, hosts that move keep their previous addresses here: the members of etcd know
-  /// only those. A previous control plane keeps its role until a run has removed its API server.
+  /// Until `up` is done, hosts whose address changes keep their previous address here, because etcd
+  /// members know only that address. A previous control plane host keeps its role until a run has
+  /// removed its API server.
   func recordHosts(of observedState: ObservedState, at milestone: Step.Milestone) throws {
     let known: [KnownHost] = try knownHosts()
     let isDone: Bool = milestone != .agreed

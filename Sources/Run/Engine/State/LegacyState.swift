@@ -40,7 +40,7 @@ struct LegacyState {
     }
   }
 
-  /// Returns what the directory has in format 0; nil if it has nothing.
+  /// Returns the record from the directory's format 0 files; nil if there are none.
   /// - Throws: `Failure` (`state`) if a file is damaged.
   func record() throws -> StateRecord? {
     let names = Self.barriers.map(\.0) + Self.others

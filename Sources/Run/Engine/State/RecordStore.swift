@@ -117,7 +117,7 @@ enum JSONRecord {
 }
 
 extension AtomicFile {
-  /// Writes a file with mode 0600, unless it has this content already.
+  /// Writes a file with mode 0600, unless its content is unchanged.
   static func update(_ file: String, to bytes: [UInt8]) throws {
     if FileManager.default.contents(atPath: file) != Data(bytes) { try write(bytes, to: file) }
   }

@@ -6,7 +6,7 @@ import Values
 
 /// A `kubewright revoke` that has not finished.
 package struct RevocationRecord: Sendable, Equatable, Codable {
-  /// Each stage changes the keys, and then brings the keys to the hosts.
+  /// Each stage changes the keys, and then distributes them to the hosts.
   package enum Stage: String, Sendable, Codable, CaseIterable {
     case isolating, trusting, signingServers, switching, signing, distrusting
   }
@@ -15,7 +15,7 @@ package struct RevocationRecord: Sendable, Equatable, Codable {
   package var includesOperator: Bool
   /// Whether a revoked host or operator had more credentials than a worker's certificates.
   package var replacesAllKeys: Bool
-  /// The stage that has begun last.
+  /// The most recently started stage.
   package var stage: Stage = .isolating
   /// Whether the stages run a second time.
   ///
@@ -81,7 +81,7 @@ extension StateRecord {
     return host.ssh?.hostKey
   }
 
-  /// Refuses an outdated spec, with which a run would send new keys to a revoked machine.
+  /// Rejects an outdated spec that would make a run send new keys to a revoked machine.
   func requireUnrevoked(_ specs: [HostSpec]) throws {
     let logins: [String] = revokedLogins ?? []
     guard let host = specs.first(where: { logins.contains($0.login) }) else { return }
@@ -105,7 +105,8 @@ extension HostSpec {
 }
 
 extension StateDirectory {
-  /// Returns the hosts whose reports runs must not trust, although their certificates still work.
+  /// Returns the revoked hosts, whose reports must not be trusted although their certificates still
+  /// work.
   package func revokedHosts(outside cluster: ClusterSpec) throws -> Set<String> {
     distrusted.union(try read().revocation?.hosts ?? []).subtracting(cluster.hosts.map(\.name))
   }

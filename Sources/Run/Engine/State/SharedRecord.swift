@@ -82,7 +82,7 @@ extension StateDirectory {
     return record
   }
 
-  /// Returns the version of the shared state with which this directory is up to date.
+  /// Returns the version of the shared state that this directory is synced to.
   package func sharedVersion() throws -> Int {
     try shared()?.version ?? read().abandonedVersion ?? 0
   }

@@ -18,7 +18,7 @@ extension StateDirectory {
     }
   }
 
-  /// Records failed checks, or with nil that all have passed; a read-only directory keeps nothing.
+  /// Records failed checks, or clears them if nil; does nothing in a read-only directory.
   package func record(failedChecks: FailedChecks?) {
     if let data = failedChecks.flatMap({ try? JSONEncoder().encode($0) }) {
       try? write(Array(data), to: Self.checksName)

@@ -14,8 +14,8 @@ import Foundation
 extension StateDirectory {
   /// The directory's name in an archive.
   ///
-  /// Format 0 had the files at the top. Kubewright versions with that format find no keys in a
-  /// later archive, and so refuse it before they change anything.
+  /// Format 0 had the files at the archive's root. Kubewright versions with that format find no
+  /// keys in a later archive, and so reject it before they change anything.
   package static let archiveName = "state"
 
   /// The state directory of an archive that was unpacked into `directory`.

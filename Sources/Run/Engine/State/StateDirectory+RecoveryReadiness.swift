@@ -16,7 +16,7 @@ private struct LastBackup: Codable {
 }
 
 extension StateDirectory {
-  /// Notes that a backup has the present keys.
+  /// Records that a backup contains the current keys.
   package func markBackup() throws {
     let mark = LastBackup(time: Timestamp.now().seconds, keys: try lastingKeys())
     try write(try JSONRecord.encode(mark), to: LastBackup.file)
@@ -31,7 +31,7 @@ extension StateDirectory {
     return .inBackup
   }
 
-  /// Returns nil for workers of EKS, and if there is no cluster.
+  /// Returns nil for EKS workers, and if there is no cluster.
   package func safety(of cluster: ClusterSpec, _ hosts: [HostEvidence]) -> RecoveryReadiness? {
     let isFormed: Bool = (try? etcd().isFormed) ?? false
     guard cluster.manages(.keys), isFormed || hosts.contains(where: \.runsKubernetes) else {

@@ -63,7 +63,7 @@ package struct StateDirectory: Sendable {
 
   package var exists: Bool { access(path, F_OK) == 0 }
 
-  /// Whether `up` has changed hosts from here.
+  /// Whether `up` has changed hosts from this state directory.
   package var wasApplied: Bool { access(path + "/journal.jsonl", F_OK) == 0 }
 
   /// Whether the directory has the keys of the certificate authorities.
@@ -137,7 +137,7 @@ package struct StateDirectory: Sendable {
     try update { $0.hasPendingChecks = hasPendingChecks }
   }
 
-  /// Writes a file atomically with mode 0600, unless it has this content already.
+  /// Writes a file atomically with mode 0600, unless its content is unchanged.
   package func write(_ bytes: [UInt8], to name: String) throws {
     try AtomicFile.update("\(path)/\(name)", to: bytes)
   }

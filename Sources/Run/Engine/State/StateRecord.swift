@@ -10,13 +10,14 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Everything but the keys that Kubewright must remember of a cluster: the content of `state.json`.
+/// The content of `state.json`: all persistent state of a cluster except its keys.
 ///
 /// Backups and shared state contain all of it.
 ///
-/// A new optional property needs no new format: Kubewright rejects a record with a key that it does
-/// not know. Any other change does, also in the types inside: a new required key, or another name,
-/// type or meaning. Then raise `format`, convert in `LegacyState`, and add a fixture.
+/// A new optional property needs no new format: Kubewright rejects a record with an unknown key.
+/// Any other change needs a new format, including in nested types: a new required key, or a changed
+/// name, type or meaning. In that case, increment `format`, convert in `LegacyState`, and add a
+/// fixture.
 package struct StateRecord: Sendable, Equatable, Codable {
   private var format = Self.format
   /// The pod subnet of each node, by host name.
@@ -26,7 +27,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var etcd = EtcdRecord()
   /// The labels and taints that Kubewright set on each node, by host name.
   package var managedNodeLabels: [String: ManagedNodeLabels] = [:]
-  /// The hosts of this and of earlier specs, sorted by name.
+  /// The hosts of the current and earlier specs, sorted by name.
   package var hosts: [KnownHost] = []
   /// The kubelets that `up` has yet to take over, by host name; nil if there is none.
   var adoptedKubelets: [String: AdoptedKubelet]?
@@ -62,7 +63,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   /// The counts of ready pods before each drain, kept until the pods recover; nil if there are
   /// none.
   var replicas: [Replicas]?
-  /// The nodes and API server addresses that outlasted `up` but are not in the spec; nil if none.
+  /// The nodes and API server addresses that remained after `up` but are not in the spec; nil if
+  /// none.
   var strays: [String]?
   /// The identities of changed workloads whose rollout has not finished; nil if there are none.
   package var pendingRollouts: [String]?
@@ -88,7 +90,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   ///
   /// A host that was down may come back with that version, which must not count as newer.
   package var abandonedVersion: Int?
-  /// The hosts that have not learned of the last change of open groups; nil if there is none.
+  /// The hosts that have not received the last change to open groups; nil if there is none.
   package private(set) var outdatedHosts: [String]?
   /// nil until `kubewright maintain` has begun a patch or a reboot.
   package var patching: PatchRecord?
@@ -177,7 +179,7 @@ package struct AppliedCommit: Sendable, Equatable, Codable {
 package struct UnfinishedRun: Sendable, Equatable, Codable {
   /// The release of the spec, if the run is an upgrade.
   package let upgrade: KubernetesVersion?
-  /// The hosts on which a step or a wait has failed; empty if it has named none.
+  /// The hosts on which a step or a wait has failed; empty if the error named no host.
   package var failedHosts: [String]?
 
   /// Whether the run has begun to change etcd or an API server; nil if an earlier Kubewright
@@ -200,7 +202,7 @@ extension StateRecord {
     var format: Int
   }
 
-  /// - Throws: `Failure` (`state`) if `file` is damaged, or if writing it again would lose a part.
+  /// - Throws: `Failure` (`state`) if `file` is damaged, or if re-encoding it would lose data.
   init(_ bytes: Data, of file: String) throws {
     let format = try JSONRecord.decode(Header.self, from: bytes, of: file).format
     guard format <= Self.format else {

@@ -18,7 +18,7 @@ enum WatchBaseline: Sendable, Equatable {
     case keep
   }
 
-  /// Counts until two samples in a row agree.
+  /// Samples the watch count until two consecutive samples agree.
   ///
   /// Clients replace their watches every few minutes. A count at that moment is too low, and would
   /// be reached while a client is still missing.
@@ -50,7 +50,7 @@ enum WatchBaseline: Sendable, Equatable {
 struct ClientEvidence {
   static let leaders = ["kube-controller-manager", "kube-scheduler"]
 
-  /// The longest pause between two attempts of a client.
+  /// The longest delay between a client's retries.
   ///
   /// Source: the backoff in reflector.go of client-go.
   static let backoff = Duration.seconds(60)

@@ -73,7 +73,7 @@ actor CrashWatch {
       + "\(Shell.command(units)) 2>/dev/null\n"
   }
 
-  /// Reads the script's output, which has a block for each unit.
+  /// Parses the script's output, which has a block for each unit.
   private static func crashes(in output: String) -> [Crash] {
     output.split(separator: "\n\n").compactMap { block in
       var fields: [Substring: Substring] = [:]

@@ -14,7 +14,7 @@ struct DaemonPod: Sendable {
   /// Whether the pod is ready, and not just between two crashes.
   let works: Bool
 
-  /// Returns nil for other pods.
+  /// Returns nil for a pod that does not belong to a DaemonSet.
   init?(_ object: JSONValue) {
     let pod: NodePod = NodePod(object)
     guard pod.controller?.kind == "DaemonSet" else { return nil }

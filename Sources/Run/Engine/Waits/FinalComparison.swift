@@ -37,7 +37,7 @@ package struct FinalComparison: Sendable {
   /// Waits until the pods that were ready `before` are ready again; returns the workloads whose
   /// pods are not.
   ///
-  /// The run has its own wait for the workloads that `plans` change.
+  /// The run waits separately for the workloads that `plans` change.
   package func regressions(since before: Replicas?, after plans: [ClusterPlan] = []) async throws
     -> [Failure]
   {
@@ -64,7 +64,7 @@ package struct FinalComparison: Sendable {
     return Self.failures(last.lags)
   }
 
-  /// Returns how nodes, API servers and members of etcd differ from the spec, besides skipped hosts.
+  /// Returns how nodes, API servers and etcd members differ from the spec, ignoring skipped hosts.
   package func hosts(after observedState: ObservedState) async throws -> [Failure] {
     guard applies else { return [] }
     var found: [Failure] = []

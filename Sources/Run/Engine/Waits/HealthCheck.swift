@@ -7,7 +7,7 @@ import Spec
 import Transport
 import Values
 
-/// Waits until the work of a stage is healthy, and reports meanwhile why it is not.
+/// Waits until a stage passes its health checks, and reports the reason while it waits.
 package struct HealthCheck: Sendable {
   package let clients: ClusterClients
   package let events: EventSink
@@ -119,7 +119,7 @@ package struct HealthCheck: Sendable {
   /// How many denials in a row end a wait; a single one may come from a token that just expired.
   private static let rejectionLimit = 3
 
-  /// Returns the pause before the next poll, which is longer for the slow checks of large clusters.
+  /// Returns the delay before the next poll, which is longer for the slow checks of large clusters.
   ///
   /// It is between 200 ms and 5 s. Within that range, it is at most a quarter of the time `waited`
   /// so far.
@@ -162,8 +162,8 @@ package struct HealthCheck: Sendable {
 
   /// Repeats `check` up to five times a second, until it returns nil instead of a reason.
   ///
-  /// With `backsOff`, slow checks are repeated less often. The time limit begins again whenever
-  /// `progress` is higher than before.
+  /// With `backsOff`, slow checks are repeated less often. The timeout resets whenever `progress`
+  /// reaches a new maximum.
   package func until(
     _ what: String,
     host: String?,

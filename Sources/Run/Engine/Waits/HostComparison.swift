@@ -60,7 +60,7 @@ struct HostComparison {
     var known: Set<String> = Set(baseline.brokenParts)
     return faults.compactMap { fault -> PendingCondition? in
       let isNew: Bool = !known.contains(fault.part) && !tolerated.contains(fault.rule)
-      // The consequences of a fault do not count as further regressions.
+      // The side effects of a fault do not count as further regressions.
       known.formUnion(fault.parts)
       return isNew ? PendingCondition(name: fault.rule, text: fault.what) : nil
     }

@@ -7,7 +7,7 @@ import Spec
 import Transport
 import Values
 
-/// Lets the next host change only if this host has no regression.
+/// Blocks changes to the next host until this host is free of regressions.
 struct HostHealthCheck {
   let healthCheck: HealthCheck
   let stateReader: StateReader

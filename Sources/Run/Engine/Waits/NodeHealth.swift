@@ -28,7 +28,7 @@ struct NodeHealth {
     // Without the API, or permission for it, a later wait finds nodes that do not work.
     let broken = problems((try? await healthCheck.nodes(of: hosts)) ?? [:]).map(\.host)
     guard !broken.isEmpty else { return }
-    let what = "\(Self.subject(broken)) Ready, which the last run has changed"
+    let what = "\(Self.subject(broken)) Ready after the last run's changes"
     try await health.watching(.workers, broken) { watch in
       try await healthCheck.until(what, nodesOf: broken, watch) { problems($0).map(\.text).reason }
     }
@@ -65,7 +65,7 @@ struct NodeHealth {
     await healthCheck.events(.healthCheckPassed(what))
   }
 
-  /// Waits until the nodes of hosts that have booted are Ready; sshd starts before the kubelet.
+  /// Waits until the nodes of rebooted hosts are Ready; sshd starts before the kubelet.
   func awaitReturn(of hosts: [String]) async throws {
     try await healthCheck.until("the kubelet runs", host: nil) {
       let starts = try await health.fleet.each(of: hosts) {

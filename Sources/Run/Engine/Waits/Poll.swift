@@ -2,7 +2,7 @@
 
 package import Values
 
-/// Paces a loop that waits for something, and reports why it still waits.
+/// Paces a polling loop, and reports why it is still waiting.
 ///
 ///     let poll = Poll(until: "the pods have left", timeout: timeout, events)
 ///     while let reason = try await check() {
@@ -23,10 +23,10 @@ package struct Poll: Sendable {
 
   package var elapsed: Duration { Time.now - begin }
 
-  /// Begins the timeout again, because there was progress.
+  /// Resets the timeout, because there was progress.
   package mutating func extend() { begin = Time.now }
 
-  /// Begins the timeout again if `progress` is higher than ever before.
+  /// Resets the timeout if `progress` reaches a new maximum.
   mutating func extend(for progress: Int) {
     if progress > furthest {
       begin = Time.now
@@ -43,7 +43,7 @@ package struct Poll: Sendable {
     )
   }
 
-  /// Reports `reason` and pauses; returns false at once if the time is up.
+  /// Reports `reason` and sleeps; returns false immediately if the timeout has expired.
   /// - Throws: only cancellation.
   package func again(_ reason: String, after pause: Duration = .seconds(1)) async throws -> Bool {
     guard elapsed < timeout else { return false }

@@ -38,7 +38,7 @@ struct ReplicaHealthCheck {
     }
   }
 
-  /// Returns those of `hosts` whose Node is cordoned or missing.
+  /// Returns the `hosts` whose Node is cordoned or missing.
   ///
   /// A health baseline alone does not imply a cordon, because a server gets one long before its
   /// drain. The result exempts pods from waits, so it is empty if the `nodes` could not be read.

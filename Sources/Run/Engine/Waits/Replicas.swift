@@ -42,9 +42,9 @@ package struct Replicas: Sendable, Equatable, Codable {
     !ready.isEmpty && counted > now.seconds - Self.lifetime
   }
 
-  /// Returns the pods that are not ready, of the workloads that have fewer ready ones than before.
+  /// Returns the unready pods of the workloads that have fewer ready pods than before.
   ///
-  /// After `nodesLeave`, a pod that no other node can take will never be ready, and does not count.
+  /// With `nodesLeave`, a pod that no other node can run will never be ready, and does not count.
   func missing(among all: [NodePod], nodesLeave: Bool = false) -> [NodePod] {
     let now: [String: Int] = Self.countReady(all)
     let end: String = Timestamp(seconds: counted + Self.lifetime).description
@@ -57,7 +57,7 @@ package struct Replicas: Sendable, Equatable, Codable {
     }
   }
 
-  /// Returns the workloads that have fewer ready pods than before, although they want more.
+  /// Returns the workloads that have fewer ready pods than before, and fewer than desired.
   ///
   /// This catches replacements that a webhook, a quota or Pod Security rejects, for which no Pod
   /// object exists. With `nodesLeave`, workloads with an unschedulable or terminating pod are
@@ -71,7 +71,8 @@ package struct Replicas: Sendable, Equatable, Codable {
     }
   }
 
-  /// Returns the workloads that have fewer ready pods than before, and the counts of only those.
+  /// Returns the workloads that have fewer ready pods than before, and the counts of only these
+  /// workloads.
   func compare(_ clients: ClusterClients, nodesLeave: Bool = false, tolerated: Set<String>)
     async throws -> (lags: [PendingCondition], rest: Self)
   {
@@ -94,7 +95,7 @@ package struct Replicas: Sendable, Equatable, Codable {
         .map {
           (
             $0.uid, $0.namespace,
-            PendingCondition(name: $0.name, text: "\($0.name) (it gets no new pod)")
+            PendingCondition(name: $0.name, text: "\($0.name) (no new pod is created)")
           )
         }
     }

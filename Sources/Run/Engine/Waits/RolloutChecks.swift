@@ -61,9 +61,9 @@ struct RolloutChecks: Sendable {
     return workload.missing
   }
 
-  /// Repeats a command on this machine, in the directory of the spec.
+  /// Retries a command on this machine, in the spec's directory.
   ///
-  /// It finds `hosts` in the environment `variable`.
+  /// The command receives `hosts` in the environment variable named by `variable`.
   func wait(for text: String, before hosts: [String], variable: String = "KUBEWRIGHT_HOSTS")
     async throws
   {
@@ -96,7 +96,7 @@ struct RolloutChecks: Sendable {
     }
   }
 
-  /// `check` gets the time that is left.
+  /// `check` receives the remaining time.
   private func wait(
     until what: String,
     before hosts: [String],

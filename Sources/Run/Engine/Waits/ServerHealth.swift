@@ -13,10 +13,10 @@ struct ServerHealth {
 
   private var healthCheck: HealthCheck { health.healthCheck }
 
-  /// Waits until the servers show the certificates of the state directory in a TLS handshake, and
-  /// restarts those that do not, one at a time.
+  /// Waits until the servers present the state directory's certificates in a TLS handshake, and
+  /// restarts the servers that do not, one at a time.
   func confirmCertificates(of hosts: [String]) async throws {
-    // Some releases read their files again once a minute.
+    // Some releases reload their certificate files once a minute.
     let limit = min(healthCheck.timeout, .seconds(75))
     let poll = Poll(
       until: "the API servers serve their new certificates",

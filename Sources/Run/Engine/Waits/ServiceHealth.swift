@@ -14,7 +14,7 @@ struct ServiceHealth {
   /// How many node ports are tried.
   private static let portLimit = 16
 
-  /// - Throws: `Failure` (`deadline`) for the first host on which they do not work.
+  /// - Throws: `Failure` (`deadline`) for the first host on which Services do not work.
   func awaitServices(on hosts: [String]) async throws {
     let peer = health.observedState.workers.last { !hosts.contains($0) }.flatMap {
       health.fleet[$0]

@@ -42,12 +42,13 @@ struct StageHealth: Sendable {
         }
       }
       await healthCheck.events(
-        .note("the hosts report that they are Ready, but you cannot see it: \(failure.why ?? "")")
+        .note("the hosts report Ready, but the API cannot confirm it: \(failure.why ?? "")")
       )
     }
   }
 
-  /// Returns why the hosts have not joined, as they report it; `failure` if they find no reason.
+  /// Returns the hosts' own diagnosis of why they have not joined; `failure` if they find no
+  /// reason.
   private func joinProblems(after failure: Failure, _ hosts: [String]) async throws -> [Failure] {
     let answers = try await fleet.each(of: hosts, joinCheck)
     return hosts.flatMap { host -> [Failure] in

@@ -25,7 +25,7 @@ struct HealthBaselines {
   var restarted: Set<String> = []
   private var firstWait: Duration?
 
-  /// Returns when the run began to wait for the noted pods.
+  /// Returns when the run began to wait for the recorded pods.
   mutating func beginWait() -> Duration {
     let start: Duration = firstWait ?? Time.now
     firstWait = start
@@ -67,10 +67,10 @@ struct WorkloadHealth {
   /// Waits until pods are ready again after their kubelets have restarted, unless they have left or
   /// keep crashing.
   ///
-  /// Their containers keep running, but services leave them out for some seconds: a new kubelet
-  /// reports them as not ready until their next probe, and the node controller does so if it sees
-  /// the node before it is Ready. If the next nodes followed at once, a service could lose all its
-  /// pods. Source: kubernetes/kubernetes issue 100277.
+  /// Their containers keep running, but Services drop the pods from their endpoints for some
+  /// seconds. A new kubelet reports the pods as not ready until their next probe, and so does the
+  /// node controller if it sees the node before it is Ready. If the next nodes followed at once, a
+  /// Service could lose all its endpoints. Source: kubernetes/kubernetes issue 100277.
   /// - Throws: `Failure` (`deadline`) with the pods that are not ready.
   func awaitReturn(of ready: [NodePod], since start: Duration = Time.now) async throws {
     try await wait(for: ready, since: start, isForReadiness: true)
@@ -111,7 +111,7 @@ struct WorkloadHealth {
 
   /// Waits for the workloads that runs have changed and for the cluster's own workloads; warns
   /// about the others.
-  /// - Returns: false if the awaited workloads may not run, because a worker is left out.
+  /// - Returns: false if the awaited workloads may not be running, because a worker was skipped.
   /// - Throws: `Failure` (`deadline`) with the pod, its problem and a remedy.
   func awaitRollouts(of objects: ObjectReader, changed: Set<String>) async throws -> Bool {
     guard try await !healthCheck.lacksNetwork(observedState.workers) else {
@@ -126,7 +126,7 @@ struct WorkloadHealth {
       // workloads are not running either.
       return true
     }
-    // All workers may have been left out.
+    // All workers may have been skipped.
     guard !observedState.workers.isEmpty || observedState.skipped.isEmpty else { return false }
     let (awaited, others) = try await objects.workloads(changed: changed)
     let main: RolloutWatch = watch(awaited, objects)
@@ -138,13 +138,13 @@ struct WorkloadHealth {
     if let lags = try? await rest.look().lags, !lags.isEmpty {
       let list: String = lags.prefix(10).map(\.text).joined(separator: "; ")
       await healthCheck.events(
-        .note("warning: this run has not changed these workloads, which are not ready: \(list)")
+        .note("warning: these workloads are not ready, but this run did not change them: \(list)")
       )
     }
     return hasRolledOut
   }
 
-  /// Whether the pod network that the spec brings has rolled out, and serves the nodes.
+  /// Whether the pod network from the spec has rolled out, and serves the nodes.
   func hasNetwork(_ objects: ObjectReader) async throws -> Bool {
     let nodes: [String: NodeStatus] = try await healthCheck.nodes(of: observedState.workers)
     guard observedState.bringsNetwork else { return true }

@@ -44,7 +44,7 @@ struct WorkloadWait: Sendable {
   var followsOption: Bool = true
   var leastPause: Duration = .zero
 
-  /// Repeats `rule` until only tolerated workloads lag, and then returns nil.
+  /// Repeats `rule` until only tolerated workloads are pending, and then returns nil.
   func stall(until what: String, _ rule: () async throws -> PollResult) async throws -> Stall? {
     var poll: Poll = Poll(until: what, timeout: timeout, events)
     var lastAnswer: Duration = Time.now
@@ -85,7 +85,8 @@ struct WorkloadWait: Sendable {
   }
 
   /// Like `stall`, for waits that a run cannot continue without.
-  /// - Throws: `Failure` (`deadline`) with `remedy`, and the options that accept the lags.
+  /// - Throws: `Failure` (`deadline`) with `remedy`, and the options that tolerate the pending
+  ///   workloads.
   func until(_ what: String, remedy: Remedy, _ rule: () async throws -> [PendingCondition])
     async throws
   {

@@ -8,7 +8,7 @@ import Values
 
 /// Where a command gets the addresses of hosts that have no `nodeIP`.
 package enum AddressLookup: Sendable, Equatable {
-  /// From the record; it asks the hosts that are new, or whose login or interface has changed.
+  /// From the record; hosts that are new, or whose SSH login or interface has changed, are queried.
   case usual
   /// Like `usual`, but a new host that cannot be asked stays without an address.
   case available
@@ -16,7 +16,7 @@ package enum AddressLookup: Sendable, Equatable {
   case recorded
   /// Like `recorded`, but a new host gets its SSH address if that is an IP address.
   case assumed
-  /// Asks all hosts, which may be new machines with the previous names.
+  /// Queries all hosts, which may be new machines that reuse the previous names.
   ///
   /// The unpacked backup in this directory is the fallback for a lost state directory.
   case restoring(backup: String?)
@@ -28,11 +28,11 @@ package enum AddressLookup: Sendable, Equatable {
 
 /// The one place where hosts without `nodeIP` get their addresses.
 ///
-/// It writes nothing: `SpecHistory` records them with the spec, after the user has agreed.
+/// It writes nothing: `SpecHistory` records the addresses with the spec, after the user has agreed.
 struct HostAddresses: Sendable {
   /// The spec with the addresses that were found.
   private(set) var spec: ClusterSpec
-  /// nil if the file has all addresses.
+  /// nil if the spec file sets all addresses.
   private(set) var chosen: [String: ChosenAddress]?
   /// The warnings for the plan.
   private(set) var warnings: [String] = []

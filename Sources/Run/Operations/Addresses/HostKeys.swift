@@ -12,10 +12,11 @@ struct HostKeys: Sendable {
   private(set) var spec: ClusterSpec
   /// The fingerprint of each key that is trusted for the first time, by host name.
   private(set) var trusted: [String: String] = [:]
-  /// The hosts of the cluster whose keys are only in the known_hosts of an operator so far.
+  /// The cluster's hosts whose keys are not recorded yet, and exist only in an operator's
+  /// known_hosts.
   private var unrecorded: [String] = []
 
-  /// Takes the keys that are on record.
+  /// Loads the recorded host keys.
   init(of spec: ClusterSpec, state: StateDirectory) throws {
     self.spec = spec
     guard !newHosts.isEmpty else { return }

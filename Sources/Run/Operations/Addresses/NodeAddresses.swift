@@ -20,7 +20,7 @@ enum NodeAddresses {
     var isSwitch: Bool = false
   }
 
-  /// Interfaces of containers, pods and virtual machines, which lead to no other host.
+  /// Interfaces of containers, pods and virtual machines, which cannot reach other hosts.
   private static let localBridges = [
     "docker", "podman", "cni", "virbr", "lxcbr", "lxdbr", "incusbr", "flannel", "kube-", "cilium",
     "vxlan.calico", "vxlan-v6.calico", "nodelocaldns", "kubewright",
@@ -28,8 +28,9 @@ enum NodeAddresses {
 
   /// Returns an address for each host, in the same order and of one IP family, IPv4 if possible.
   ///
-  /// The first of these that all hosts have wins: the addresses that the user named, the loopback
-  /// addresses of switches, addresses in one subnet, those of the default routes, any addresses.
+  /// It uses the first of these that all hosts have: the SSH addresses that the user gave, the
+  /// loopback addresses of switches, addresses in one subnet, addresses on the default route's
+  /// interface, any addresses.
   /// - Throws: `Failure` or `Failures` (`preflight`) if the hosts have no such addresses.
   static func choose(for hosts: [Host]) throws -> [IPAddress] {
     let own = ownAddresses(of: hosts)
@@ -140,7 +141,7 @@ enum NodeAddresses {
     )
   }
 
-  /// Returns the addresses of each host that no other has: behind NAT, all may have 10.0.2.15.
+  /// Returns each host's unique addresses; behind NAT, all hosts may have 10.0.2.15.
   static func ownAddresses(of hosts: [Host]) -> [[Address]] {
     var owners: [IPAddress: Int] = [:]
     for host in hosts {
@@ -164,9 +165,9 @@ enum NodeAddresses {
       || interface.hasPrefix("br-") && interface.dropFirst(3).count(where: \.isHexDigit) == 12
   }
 
-  /// Returns the first address of each interface, that of the default route first.
+  /// Returns the first address of each interface, starting with the default route's interface.
   ///
-  /// Further addresses of an interface often move between hosts.
+  /// Secondary addresses of an interface often move between hosts.
   static func mainAddresses(_ list: [Address]) -> [Address] {
     var seen: Set<String> = []
     let main = list.filter { seen.insert($0.interface).inserted }

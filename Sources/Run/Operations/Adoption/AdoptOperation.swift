@@ -9,20 +9,19 @@ package import Spec
 import Transport
 import Values
 
-/// Takes over a cluster of kubeadm, or one made by hand: describes it as a spec, and copies its
-/// keys.
+/// Takes over a kubeadm or hand-built cluster: describes it as a spec, and copies its keys.
 ///
-/// It changes nothing on the hosts. `up` then replaces static pods and other services by its own
-/// services.
+/// It changes nothing on the hosts. `up` then replaces static pods and other services with
+/// Kubewright's services.
 package struct AdoptOperation: Sendable {
   private let name: String
-  /// Empty, or with a final slash.
+  /// Empty, or with a trailing slash.
   private let directory: String
   private let fleet: Fleet
   private let state: StateDirectory
   private let events: EventSink
 
-  /// `file` is the path of the new spec, next to which the files that it names are written.
+  /// `file` is the path of the new spec; the files that the spec references are written next to it.
   package init(name: String, file: String, fleet: Fleet, events: @escaping EventSink) {
     self.name = name
     directory = file.lastIndex(of: "/").map { String(file[...$0]) } ?? ""
@@ -31,7 +30,8 @@ package struct AdoptOperation: Sendable {
     self.events = events
   }
 
-  /// - Throws: `Failure` or `Failures` with everything that prevents it; nothing is written then.
+  /// - Throws: `Failure` or `Failures` with everything that blocks the adoption; nothing is written
+  ///   then.
   package func run() async throws -> (spec: ClusterSpec, settings: ClusterAdoption) {
     await events(.phase("read the cluster"))
     let found = try await fleet.all { member in
@@ -81,7 +81,7 @@ package struct AdoptOperation: Sendable {
     {
       await events(
         .note(
-          "warning: after `up`, API servers answer health checks without credentials with 401: before "
+          "warning: after `up`, API servers answer unauthenticated health checks with 401: before "
             + "you run it, let \(endpoint) accept that, or check the port only"
         )
       )

@@ -20,7 +20,7 @@ struct AdoptedEncryption: Sendable {
   /// The settings that Kubewright's own configuration cannot express.
   private(set) var faults: [String] = []
 
-  /// Reads the API servers' encryption configuration; nil stands for none.
+  /// Parses the API servers' encryption configuration; nil means that there is none.
   init(_ configuration: Sensitive?) {
     guard let configuration else { return }
     let entries = ManifestReader.document(configuration.revealText())?["resources"]?.array ?? []

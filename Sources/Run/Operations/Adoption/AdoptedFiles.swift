@@ -15,7 +15,7 @@ package struct AdoptedFiles {
   private let settings: ClusterAdoption
   private let directory: String
 
-  /// `directory` is empty, or has a final slash.
+  /// `directory` is empty, or has a trailing slash.
   package init(of settings: ClusterAdoption, in directory: String) {
     self.settings = settings
     self.directory = directory

@@ -48,7 +48,7 @@ struct AdoptedHosts {
     return specs
   }
 
-  /// Returns a host with a kubelet; nil if none of the nodes has an address of the host.
+  /// Returns the spec of a host with a kubelet; nil if no Node has one of the host's addresses.
   private func node(
     of host: ExistingHost,
     _ nodes: [JSONValue],
@@ -98,7 +98,7 @@ struct AdoptedHosts {
     return spec
   }
 
-  /// Returns a host that runs nothing but etcd; nil for any other.
+  /// Returns the spec of an etcd-only host; nil for any other host.
   private func member(on host: ExistingHost, _ network: NetworkSpec) -> HostSpec? {
     let url: String = host.flags(of: "etcd")?["initial-advertise-peer-urls"] ?? ""
     guard ExistingHost.all.allSatisfy({ $0 == "etcd" || host.flags(of: $0) == nil }),
@@ -125,7 +125,7 @@ struct AdoptedHosts {
     return found.count == families.count ? PerFamily(found[0], found.dropFirst().first) : nil
   }
 
-  /// The node's container runtime, which stays.
+  /// The node's container runtime, which the adoption keeps.
   private static func runtime(_ node: JSONValue) -> RuntimeSpec {
     let found = node["status"]?["nodeInfo"]?["containerRuntimeVersion"]?.string ?? ""
     if found.hasPrefix("cri-o:") {
@@ -134,7 +134,7 @@ struct AdoptedHosts {
     return RuntimeSpec(engine: found.hasPrefix("docker:") ? .docker : .containerd)
   }
 
-  /// The directories with the data of etcd services, by the names of `spec`; nil if there are none.
+  /// The data directories of etcd services, by host name in `spec`; nil if there are none.
   func etcdData(_ spec: ClusterSpec) -> [String: String]? {
     let directories = zip(cluster.hosts, spec.hosts).compactMap { host, spec in
       host.facts.etcdData.map { (spec.name, $0) }

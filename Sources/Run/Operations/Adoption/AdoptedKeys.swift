@@ -5,14 +5,14 @@ import PKI
 import Spec
 import Values
 
-/// The credentials of an existing cluster, which the state directory gets.
+/// An existing cluster's credentials, to import into the state directory.
 struct AdoptedKeys {
   let cluster: ExistingCluster
 
-  /// The CAs, and the key of the service accounts.
+  /// The CAs, and the service account key.
   ///
-  /// Clusters made by hand may have one CA for everything, and none for etcd and for extension API
-  /// servers. `up` then makes one.
+  /// Hand-built clusters may have one CA for everything, and no separate CA for etcd or for
+  /// extension API servers. `up` then creates the missing CA.
   /// - Throws: `Failure` (`preflight`) if a key is not on the first control plane.
   func read() throws -> (authorities: [AuthorityName: Credential], serviceAccount: Sensitive) {
     func file(_ name: String) throws -> Sensitive {

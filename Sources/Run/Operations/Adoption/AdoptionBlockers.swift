@@ -28,7 +28,7 @@ struct AdoptionBlockers {
       return [
         Failure.blocker(
           cluster.first,
-          "its API server has its keys for Secrets from \(TerminalText.words([path])), which is missing or empty",
+          "its API server reads its Secret encryption keys from \(TerminalText.words([path])), which is missing or empty",
           "restore the file before the API server restarts: nothing else can decrypt the Secrets"
         )
       ]
@@ -55,8 +55,8 @@ struct AdoptionBlockers {
       faults.append(
         Failure.blocker(
           cluster.first,
-          "its API server authorizes by \(TerminalText.escape(modes)), not Node,RBAC",
-          "change --authorization-mode first, if the cluster can do without the others"
+          "its API server's authorization mode is \(TerminalText.escape(modes)), not Node,RBAC",
+          "change --authorization-mode first, if the cluster does not need the other modes"
         )
       )
     }

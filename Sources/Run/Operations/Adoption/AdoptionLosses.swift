@@ -17,9 +17,9 @@ struct AdoptionLosses {
     let withCRIO: [String] = spec.hosts.filter { $0.runtime.engine == .crio }.map(\.name)
     if !withCRIO.isEmpty {
       losses.append(
-        "CRI-O on \(TerminalText.words(withCRIO)) has Kubewright's pause image, default runtime and "
-          + "search registries, and new hosts accept unsigned images; to keep your settings, see "
-          + "docs/adopt.md first"
+        "CRI-O on \(TerminalText.words(withCRIO)) will use Kubewright's pause image, default "
+          + "runtime and search registries, and new hosts accept unsigned images; to keep your "
+          + "settings, see docs/adopt.md first"
       )
     }
     let renewing: [String] = cluster.hosts.filter { $0.files["renewal-timer"] != nil }
@@ -48,7 +48,7 @@ struct AdoptionLosses {
       > 1
     {
       losses.append(
-        "API servers accept only tokens of the signing key, and not of the other keys in --service-account-key-file"
+        "API servers accept only tokens signed with the signing key, not with the other keys in --service-account-key-file"
       )
     }
     let members: [IPAddress] = cluster.hosts.filter { $0.flags(of: "etcd") != nil }.flatMap(
@@ -68,8 +68,8 @@ struct AdoptionLosses {
     return losses
   }
 
-  /// Returns warnings about changes for proxies, and for pods in a network that the control plane
-  /// did not know.
+  /// Returns warnings about changes to proxies, and about pods in a network that the control plane
+  /// was not configured with.
   private func networkLosses(_ spec: ClusterSpec) -> [String] {
     let pools: [CIDR] = ExistingNetwork(cluster: cluster).pools
     let narrowed: [String] = zip(pools, spec.network.podCIDRs.all).filter {
@@ -87,9 +87,9 @@ struct AdoptionLosses {
     }
     return narrowed + [
       spec.balancesLocally
-        ? "Kubewright's haproxy takes the place of the workers' own proxy, without its health port"
+        ? "Kubewright's haproxy replaces the workers' own proxy, without its health port"
         : "workers have no proxy at 127.0.0.1 any more, and use \(spec.apiAddress): change the pods "
-          + "that name that address first"
+          + "that use 127.0.0.1 first"
     ]
   }
 
@@ -111,7 +111,7 @@ struct AdoptionLosses {
     }
   }
 
-  /// The paths of the host that a pod mounts.
+  /// The host paths that a pod mounts.
   private static func mounts(_ manifest: Sensitive?) -> [String] {
     let pod = manifest.flatMap { ManifestReader.document($0.revealText()) }
     return (pod?["spec"]?["volumes"]?.array ?? []).compactMap { $0["hostPath"]?["path"]?.string }

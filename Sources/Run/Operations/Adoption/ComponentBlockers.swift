@@ -97,7 +97,7 @@ struct ComponentBlockers {
       faults.append(
         Failure.blocker(
           host,
-          "its etcd.service does not name the directory of its data",
+          "its etcd.service does not set a data directory",
           "set --data-dir in /etc/systemd/system/etcd.service"
         )
       )
@@ -110,7 +110,7 @@ struct ComponentBlockers {
       faults.append(
         Failure.blocker(
           host,
-          "its etcd has its data below \(TerminalText.words([closed])), where only root may write",
+          "its etcd data is under \(TerminalText.words([closed])), where only root may write",
           host.facts.isEOS
             ? "run `chmod o+x` for that directory"
             : "move the data to /var/lib/etcd while etcd is stopped, and change --data-dir"

@@ -21,8 +21,8 @@ struct ControlPlaneBlockers {
     return faults + pairs.compactMap { balancerFault($0, $1, spec) }
   }
 
-  /// Returns an error for each difference between the hosts of a cluster made by hand that would
-  /// stop it while `up` replaces them.
+  /// Returns an error for each difference between the hosts of a hand-built cluster that would
+  /// cause an outage while `up` replaces them.
   private func etcdServiceFaults(_ spec: ClusterSpec) -> [Failure] {
     let members = zip(cluster.hosts, spec.hosts).filter { $1.roles.contains(.etcd) }
     var faults = members.count > 1 ? members.compactMap { peerFault($0, $1) } : []
@@ -97,13 +97,13 @@ struct ControlPlaneBlockers {
     for (file, noun) in [
       ("ca.crt", "the cluster's CA"), ("etcd/ca.crt", "etcd's CA"),
       ("front-proxy-ca.crt", "the CA of extension API servers"),
-      ("sa.key", "the key of service accounts"),
+      ("sa.key", "the service account key"),
     ] where host.files[file] != cluster.first.files[file] { others.append(noun) }
     let encryption = AdoptedEncryption(host.files["encryption"])
     if encryption.provider != cluster.encryption.provider
       || encryption.keys != cluster.encryption.keys
     {
-      others.append("the encryption of secrets")
+      others.append("the Secret encryption settings")
     }
     guard !others.isEmpty else { return [] }
     return [
@@ -117,7 +117,7 @@ struct ControlPlaneBlockers {
     ]
   }
 
-  /// Returns an error for a member of etcd that no API server uses.
+  /// Returns an error for an etcd member that no API server uses.
   ///
   /// Root on any node can start a member, and `up` would give it the cluster's data.
   private func memberFault(_ host: ExistingHost, _ node: HostSpec) -> Failure? {
@@ -163,8 +163,8 @@ struct ControlPlaneBlockers {
     let component = holder.binary.isEmpty ? "a program" : TerminalText.escape(holder.binary)
     return Failure.blocker(
       host,
-      "\(component) has the port \(holder.port), on which Kubewright's haproxy will forward to the "
-        + "API servers",
+      "\(component) listens on port \(holder.port), on which Kubewright's haproxy will forward "
+        + "to the API servers",
       "let it use another port, also in the kubeconfigs of kubelet and kube-proxy, and remove it "
         + "after `kubewright up`"
     )

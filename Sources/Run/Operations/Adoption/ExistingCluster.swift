@@ -8,7 +8,7 @@ import Manifests
 package import Spec
 import Values
 
-/// A cluster of kubeadm, or one made by hand, as its hosts and its API describe it.
+/// A kubeadm or hand-built cluster, as its hosts and its API describe it.
 package struct ExistingCluster: Sendable {
   package typealias Host = ExistingHost
 
@@ -17,11 +17,11 @@ package struct ExistingCluster: Sendable {
 
   let name: String
   let hosts: [Host]
-  /// The first control plane, which knows the whole cluster.
+  /// The first control plane host, which reports the cluster-wide state.
   let first: Host
   let apiServer: RunningComponent
   let controllers: RunningComponent
-  /// Whether its control plane runs as services, and not as static pods of kubeadm.
+  /// Whether its control plane runs as services, and not as kubeadm's static pods.
   let isByHand: Bool
   let encryption: AdoptedEncryption
 
@@ -34,7 +34,7 @@ package struct ExistingCluster: Sendable {
     else {
       throw Failure(
         .preflight,
-        "none of these hosts runs a control plane of kubeadm, or one as systemd services",
+        "none of these hosts runs a control plane from kubeadm or as systemd services",
         remedy: "name the cluster's control-plane hosts too"
       )
     }
@@ -81,7 +81,7 @@ package struct ExistingCluster: Sendable {
 
   package func losses(_ spec: ClusterSpec) -> [String] { AdoptionLosses(cluster: self).all(spec) }
 
-  /// Whether load balancers may ask the API servers for their health without credentials.
+  /// Whether the API servers allow unauthenticated health checks from load balancers.
   var answersHealthChecks: Bool {
     version.map { Catalog.standard.has(.anonymousPaths, at: $0.minor) } ?? false
   }

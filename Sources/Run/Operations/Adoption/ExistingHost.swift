@@ -6,7 +6,7 @@ import Manifests
 package import Spec
 import Values
 
-/// A host of a cluster that somebody else has made, with the components that run there.
+/// A host of a cluster that Kubewright did not install, with the components that run there.
 package struct ExistingHost: Sendable {
   let ssh: SSHSpec?
   let facts: HostFacts
@@ -40,7 +40,7 @@ package struct ExistingHost: Sendable {
     }
   }
 
-  /// The error of a request to the API; a kubelet that does not answer only gets a warning.
+  /// The error of a failed API request; a kubelet that does not answer only causes a warning.
   var failedRequest: String? {
     let name: String? = files.names(after: "failed:").first { !$0.hasPrefix("kubelet:") }
     return name.flatMap { files["failed:\($0)"] }.map {
@@ -93,14 +93,14 @@ package struct ExistingHost: Sendable {
     return component
   }
 
-  /// A setting of the kubelet, whose flags win over its file.
+  /// A kubelet setting; flags take precedence over the configuration file.
   ///
   /// Source: `kubeletConfigFlagPrecedence` in cmd/kubelet/app/server.go of Kubernetes.
   func kubelet(_ flag: String, or field: String) -> String? {
     components["kubelet"].flatMap { $0[flag] ?? $0.config?[field]?.words }
   }
 
-  /// A setting of kube-proxy, which ignores its flags if it has a file.
+  /// A kube-proxy setting; kube-proxy ignores its flags if it has a configuration file.
   ///
   /// Source: `Options.Complete` in cmd/kube-proxy/app of Kubernetes.
   func proxy(_ flag: String, or field: String) -> String? {

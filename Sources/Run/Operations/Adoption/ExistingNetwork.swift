@@ -9,7 +9,8 @@ import Values
 struct ExistingNetwork {
   let cluster: ExistingCluster
 
-  /// The pod network, or one for each IP family; nil if the control plane does not know it.
+  /// The pod network, or one for each IP family; nil if the control plane is not configured with
+  /// it.
   var podNetworks: String? {
     cluster.controllers["cluster-cidr"]
       ?? cluster.hosts.lazy.compactMap { $0.proxy("cluster-cidr", or: "clusterCIDR") }.first
@@ -87,7 +88,7 @@ struct ExistingNetwork {
     return network
   }
 
-  /// The length of the nodes' subnets of a pod network.
+  /// The prefix length of the nodes' subnets in a pod network.
   private func nodePrefix(_ network: CIDR) -> Int {
     let subnets =
       (cluster.answer("nodes")?["items"]?.array ?? []).flatMap { node in

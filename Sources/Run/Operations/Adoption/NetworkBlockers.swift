@@ -18,7 +18,7 @@ struct NetworkBlockers {
       return [
         Failure.blocker(
           nil,
-          "the control plane does not know the cluster's pod network",
+          "the control plane has no pod network configured",
           cluster.isByHand
             ? "set --cluster-cidr of kube-controller-manager first"
             : "set it first, as `networking` in kubeadm's configuration"
@@ -44,8 +44,8 @@ struct NetworkBlockers {
       faults.append(
         Failure.blocker(
           nil,
-          "the \(key) network \(TerminalText.escape(text)) is neither a network nor a pair",
-          "write it as an address and a prefix, with a comma before the one of the other IP family"
+          "the \(key) network \(TerminalText.escape(text)) is neither a CIDR nor a CIDR pair",
+          "write it in CIDR notation; for dual stack, separate the two CIDRs with a comma"
         )
       )
     }

@@ -105,8 +105,7 @@ struct NodeBlockers {
     }
   }
 
-  /// The directories of CNI plugins and their configuration in containerd's file, without the usual
-  /// ones.
+  /// The non-default CNI plugin and configuration directories in containerd's configuration file.
   private static func pluginSettings(_ file: Sensitive?) -> [String] {
     let usual = [
       "bin_dir": "/opt/cni/bin", "bin_dirs": "/opt/cni/bin", "conf_dir": "/etc/cni/net.d",

@@ -13,7 +13,8 @@ import Values
 struct SpecOutline {
   let cluster: ExistingCluster
 
-  /// Returns the hosts, the networks, and what else does not follow from a single setting.
+  /// Returns the hosts, the networks, and the other parts that are not derived from a single
+  /// setting.
   func spec() throws -> ClusterSpec {
     guard let version = cluster.version else { throw cluster.silent() }
     let configuration = cluster.configMap("kubeadm-config", "ClusterConfiguration")
@@ -91,7 +92,7 @@ struct SpecOutline {
     return nil
   }
 
-  /// The API servers that kubelets use, without those on their own host.
+  /// The API servers that kubelets use, excluding servers on the kubelet's own host.
   private var servers: [String] {
     cluster.hosts.compactMap { host in
       let text = host.files["server"]?.revealText() ?? ""
@@ -109,7 +110,7 @@ struct SpecOutline {
     }
   }
 
-  /// The names in the API server's certificate that Kubewright would not give it by itself.
+  /// The names in the API server's certificate that Kubewright would not add by default.
   private func otherNames(_ spec: ClusterSpec) -> [String] {
     let usual = PKIProfile.leaves(for: spec).filter { request in
       if case .apiServer = request.name { true } else { false }
@@ -122,7 +123,7 @@ struct SpecOutline {
     return names
   }
 
-  /// Whether the cluster's DNS has another address than the one Kubewright's DNS would get.
+  /// Whether the cluster's DNS address differs from the address that Kubewright would assign.
   private func hasOtherDNS(than network: NetworkSpec) -> Bool {
     let address: String = network.dnsServiceAddress.description
     let servers: [JSONValue] = (cluster.answer("services")?["items"]?.array ?? []).filter {

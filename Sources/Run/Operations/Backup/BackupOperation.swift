@@ -55,7 +55,7 @@ package struct BackupOperation: Sendable {
     }
   }
 
-  /// Writes a snapshot of etcd to this file.
+  /// Writes an etcd snapshot to `path`.
   package func saveDatabase(to path: String) async throws {
     await session.events(.phase("save etcd"))
     let clients = try await session.stateReader.recordedControlPlane().clients

@@ -12,8 +12,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// A file with everything from which a lost cluster can be made again: etcd's data, the state, and
-/// the spec.
+/// A file with everything needed to recreate a lost cluster: etcd's data, the state, and the spec.
 ///
 /// It is a compressed tar archive, encrypted with a passphrase:
 /// `age --decrypt FILE | tar --extract --gzip`.
@@ -72,7 +71,7 @@ package struct ClusterBackup: Sendable {
     }
   }
 
-  /// Gives a new machine the credentials of a running cluster, from an unpacked archive.
+  /// Imports a running cluster's credentials from an unpacked archive onto a new machine.
   /// - Throws: `Failure` (`state`) if the state directory has credentials already.
   package static func bringKeys(
     from directory: String,

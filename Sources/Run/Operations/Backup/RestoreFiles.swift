@@ -13,7 +13,7 @@ import Foundation
 /// The files on this machine that `restore` was given: a backup, or the pair `NAME.db` and
 /// `NAME.state` that a host has sent.
 ///
-/// Either file of a pair stands for both.
+/// The user may name either file of a pair.
 package struct RestoreFiles: Sendable {
   package enum Kind: Sendable {
     case backup
@@ -55,7 +55,7 @@ package struct RestoreFiles: Sendable {
   }
 
   /// Fills the new directory `directory` with the contents of a backup.
-  /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or a file is not whole.
+  /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or a file is incomplete.
   package func unpack(into directory: String, passphrase: Sensitive, needsData: Bool) async throws
     -> Kind
   {

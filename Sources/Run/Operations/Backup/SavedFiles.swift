@@ -11,7 +11,8 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The files in a backup that its spec puts on hosts: without them, a restore cannot set hosts up.
+/// A backup's copies of the files that its spec installs on hosts, which a restore needs to set up
+/// hosts.
 package struct SavedFiles {
   /// Their directory in the archive.
   static let name = "files"
@@ -26,7 +27,7 @@ package struct SavedFiles {
     self.spec = spec
   }
 
-  /// The paths as the backup's spec has them.
+  /// The paths as written in the backup's spec.
   private var paths: [String] {
     let bytes = FileManager.default.contents(atPath: "\(directory)/\(ClusterBackup.spec)") ?? Data()
     let text = UserText.string(Array(bytes))
@@ -45,7 +46,7 @@ package struct SavedFiles {
 
   /// Copies the files into the backup; returns a warning for each that cannot be read.
   ///
-  /// That is not an error, because a scheduled backup may run where the secrets are not.
+  /// That is not an error, because a scheduled backup may run on a machine without the secrets.
   func save(preferring earlier: SavedFiles? = nil) throws -> [String] {
     try FileManager.default.createDirectory(
       atPath: "\(directory)/\(Self.name)",
@@ -62,7 +63,8 @@ package struct SavedFiles {
     }
   }
 
-  /// Writes the files that are missing in the spec's directory; returns a line about each missing one.
+  /// Restores the files that are missing from the spec's directory; returns a message for each
+  /// missing file.
   package func bringBack() throws -> [String] {
     try paths.compactMap { path in
       let target = URL(filePath: original(path))
@@ -108,8 +110,8 @@ extension SavedFiles {
 
   /// Keeps an archive's files in the state directory, for later versions of the shared state.
   ///
-  /// The checkout is not a reliable source. A scheduled job's may lack the files, and an operator's
-  /// may have unapplied edits.
+  /// The checkout is not a reliable source. A scheduled job's checkout may lack the files, and an
+  /// operator's checkout may have unapplied edits.
   static func keep(from directory: String, in state: StateDirectory) throws {
     forget(in: state)
     guard access("\(directory)/\(name)", F_OK) == 0 else { return }
@@ -120,7 +122,7 @@ extension SavedFiles {
     StateOwner.keep("\(state.path)/\(name)")
   }
 
-  /// Returns the copy that the shared state has of a file of the spec; nil if it has none.
+  /// Returns the shared state's copy of a file that the spec references; nil if there is none.
   package static func kept(_ path: String, in state: StateDirectory) -> String? {
     let copy: String = Self(in: state.path, besideSpec: "").copy(path)
     return access(copy, F_OK) == 0 ? URL(filePath: copy).path : nil

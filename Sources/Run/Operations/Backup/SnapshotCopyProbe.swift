@@ -9,7 +9,7 @@ import Transport
 import Values
 import Verify
 
-/// Tries `etcd.snapshots.copy` on the members' hosts where it has not worked yet.
+/// Tests `etcd.snapshots.copy` on the etcd hosts where it has not succeeded yet.
 ///
 /// The hosts remember a success, so the next `up` of any operator repeats a failed test.
 struct SnapshotCopyProbe: Sendable {

@@ -20,7 +20,7 @@ package struct Checkout: Sendable {
     "*.key", "/token", "/inventory.json",
   ]
 
-  /// Absolute, with a final slash.
+  /// Absolute, with a trailing slash.
   private let directory: String
 
   package init(ofSpec file: String) {
@@ -47,7 +47,8 @@ package struct Checkout: Sendable {
     return path == absolute && plain.hasPrefix(home) ? "~/\(plain.dropFirst(home.count))" : path
   }
 
-  /// Appends the missing names of secrets to `.gitignore`, and those `files` that are in the directory.
+  /// Appends the missing secret patterns to `.gitignore`, and any of `files` that are in the
+  /// directory.
   /// - Throws: `Failure` (`state`) if it cannot be written.
   package func ignoreSecrets(and files: [String] = []) throws {
     let path: String = directory + ".gitignore"

@@ -95,7 +95,8 @@ package struct ConvertOperation: Sendable {
     return (conversion, found.filter { $0.severity == .error })
   }
 
-  /// Returns the path from the spec's directory to that of `source`, with a trailing slash.
+  /// Returns the path from the spec's directory to the directory of `source`, with a trailing
+  /// slash.
   ///
   /// It is empty if both are the same. Only a relative path works in another checkout, so the path
   /// is relative if one repository probably holds both files. That is assumed if the source is
@@ -133,11 +134,11 @@ package struct ConvertOperation: Sendable {
     return found?[.type] as? FileAttributeType == .typeRegular
   }
 
-  /// Returns the paths in a directory that are not hidden, outer ones first; nil if the path is not
-  /// a directory.
+  /// Returns the non-hidden paths in a directory, shallowest first; nil if the path is not a
+  /// directory.
   private static func names(in directory: String) throws -> [String]? {
     func entries(_ path: String) -> [String]? {
-      // `PATH/.` exists only for a directory, or a link to one.
+      // `PATH/.` exists only for a directory, or a symlink to a directory.
       guard FileManager.default.fileExists(atPath: path + "/.") else { return nil }
       return (try? FileManager.default.contentsOfDirectory(atPath: path + "/."))?.filter {
         !$0.hasPrefix(".")

@@ -7,14 +7,15 @@ import Values
 enum FreeNetworks {
   /// Where to look if a default network is in use, in this order.
   ///
-  /// These are private ranges (RFC 1918, RFC 4193) without the part that Docker takes first, then
-  /// those for benchmarks (RFC 2544) and for carriers (RFC 6598).
+  /// These are the private ranges (RFC 1918, RFC 4193) without the part that Docker allocates
+  /// first, then the ranges for benchmarking (RFC 2544) and carrier-grade NAT (RFC 6598).
   private static let pools = [
     "10.244.0.0/14", "10.96.0.0/12", "172.24.0.0/13", "198.18.0.0/15", "100.64.0.0/10",
     "fd00:10:200::/40", "fd6b:7562:6500::/40",
   ].compactMap { CIDR($0) }
 
-  /// Returns `usual`, with other networks of the same size for those that overlap one of `used`.
+  /// Returns `usual`, replacing each network that overlaps `used` with a free network of the same
+  /// size.
   /// - Throws: `Failure` (`preflight`) if no network is free.
   static func choose(like usual: NetworkSpec, beside used: [CIDR]) throws -> NetworkSpec {
     var network = usual
@@ -38,7 +39,7 @@ enum FreeNetworks {
       throw Failure(
         .preflight,
         "no network is free for pods and services",
-        why: "the hosts have addresses or routes all over "
+        why: "the hosts have addresses or routes throughout "
           + pools.map(\.description).joined(separator: ", "),
         remedy: "start from `kubewright init > cluster.yaml`, and set network.podCIDR and "
           + "network.serviceCIDR to ranges that nobody uses"

@@ -6,8 +6,8 @@ import Spec
 enum HostNames {
   /// Returns a name for each host, in the same order.
   ///
-  /// A host keeps its own name if no other has it. Otherwise it gets the name by which ssh reaches
-  /// it, or else `node-` and its place in the list.
+  /// A host keeps its hostname if that is unique. Otherwise it gets the name by which ssh reaches
+  /// it, or else `node-` and its position in the list.
   static func choose(for hosts: [(hostname: String, address: String)]) -> [String] {
     var names = [String?](repeating: nil, count: hosts.count)
     for wishes in [hosts.map { label(of: $0.hostname) }, hosts.map { label(of: $0.address) }] {

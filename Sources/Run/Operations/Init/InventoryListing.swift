@@ -11,7 +11,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Lets the user's own Ansible read an inventory of kubespray, with its rules of precedence.
+/// Reads a kubespray inventory with the user's own Ansible, so that its precedence rules apply.
 ///
 /// Ansible gets a private copy without the encrypted files, and only the plugins for static files.
 /// So it runs no script of the directory, and opens no vault.
@@ -29,14 +29,14 @@ enum InventoryListing {
 
   private static let environment: [String: String?] = [
     "ANSIBLE_INVENTORY_ENABLED": "constructed,yaml,ini",
-    // Otherwise it exits with 0 after a syntax error, and lists a part of the hosts.
+    // Otherwise Ansible exits with 0 after a syntax error, and lists only some of the hosts.
     "ANSIBLE_INVENTORY_ANY_UNPARSED_IS_FAILED": "true",
     "ANSIBLE_INVENTORY_EXPORT": "false",
     "ANSIBLE_VERBOSITY": "0",
     "ANSIBLE_VAULT_PASSWORD_FILE": nil,
     "ANSIBLE_VAULT_IDENTITY_LIST": nil,
     "ANSIBLE_ASK_VAULT_PASS": "false",
-    // Ansible refuses the locale C.
+    // Ansible rejects the C locale.
     "LC_ALL": nil,
     "PYTHONCOERCECLOCALE": nil,
   ]
@@ -84,7 +84,7 @@ enum InventoryListing {
     return result
   }
 
-  /// Names the limit that made a listing unreadable, and the file of variables that causes it.
+  /// Reports the limit that made a listing unreadable, and the variables file that exceeds it.
   private static func requireLimits(of variables: [InputFile], listings: [InputFile]) throws {
     guard let limit = listings.lazy.compactMap(\.exceededLimit).first else { return }
     let cause: Diagnostic? = variables.lazy.compactMap(\.exceededLimit).first
@@ -104,7 +104,7 @@ enum InventoryListing {
     let loop = /Adding group '([^' ]+)' as child to '([^' ]+)' creates a recursive/
     if let (_, child, parent) = text.firstMatch(of: loop)?.output {
       return "the groups \(Excerpt.quoted(String(child))) and \(Excerpt.quoted(String(parent))) "
-        + "are among each other's children"
+        + "are descendants of each other"
     }
     return text.contains("add group to itself") ? "a group is its own child" : nil
   }

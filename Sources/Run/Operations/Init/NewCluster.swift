@@ -130,7 +130,7 @@ package struct NewCluster: Sendable {
 
   /// Sets the pod network, and returns the notes about it.
   ///
-  /// `shared` is the private network that has taken the place of public addresses.
+  /// `shared` is the private network that is used instead of public addresses.
   private static func choosePodNetwork(
     of spec: inout ClusterSpec,
     facts: [String: HostFacts],
@@ -140,7 +140,7 @@ package struct NewCluster: Sendable {
       spec.network.cni = .flannel
       return [
         "the nodes use their private network \(shared) instead of their public addresses",
-        "the pod network is flannel, because such networks often drop packets of pods",
+        "the pod network is flannel, because such networks often drop pod traffic",
       ]
     }
     var notes: [String] = []
@@ -173,7 +173,7 @@ package struct NewCluster: Sendable {
 
   private static func reason(of blocker: PodNetworkBlocker) -> String {
     switch blocker {
-    case .cloud(let cloud): "\(cloud.rawValue) usually drops packets with the addresses of pods"
+    case .cloud(let cloud): "\(cloud.rawValue) usually drops packets with pod addresses"
     case .subnets(let hosts): "\(hosts.joined(separator: " and ")) are in different subnets"
     case .switches: "EOS does not route to the Linux bridge of a switch's pods"
     }

@@ -18,8 +18,8 @@ struct PrivateNetwork {
 
   /// Returns the smallest shared network; nil if there is none, or only one host.
   ///
-  /// `known` has the subnets and the routes' targets of each host. Routes count, because some
-  /// providers give each host a /32.
+  /// `known` has each host's subnets and route destinations. Routes count, because some providers
+  /// give each host a /32.
   static func shared(by hosts: [NodeAddresses.Host], knowing known: [Set<CIDR>]) -> Self? {
     guard hosts.count > 1, let first = known.first else { return nil }
     let own: [[IPAddress]] = NodeAddresses.ownAddresses(of: hosts).map { list in

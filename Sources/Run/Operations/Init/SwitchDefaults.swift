@@ -23,7 +23,7 @@ enum SwitchDefaults {
       guard host.roles.contains(.worker) else { continue }
       if found.tools["docker"] != nil, Catalog.standard.has(.dockershim, at: minor) {
         spec.hosts[index].runtime.engine = .docker
-        notes.append("pods on switches run in the Docker of EOS")
+        notes.append("pods on switches run in EOS's Docker")
       } else if isPublished, Catalog.standard.has(.criV1, at: minor) {
         spec.hosts[index].runtime.containerd.source = .project
         notes.append("switches get containerd from its project; keep container-manager shut down")

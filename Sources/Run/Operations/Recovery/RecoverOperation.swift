@@ -27,7 +27,8 @@ package struct RecoverOperation: Sendable {
     self.mayEndSharing = mayEndSharing
   }
 
-  /// Returns what is left for the user to do, and what is left over; nil, without a change, unless the user `agrees`.
+  /// Returns the user's remaining tasks and the run's leftovers; returns nil and changes nothing
+  /// unless the user `agrees`.
   /// - Throws: `Failure` or `Failures`; running it again continues.
   package func run(agrees: (RecoveryPlan) async throws -> Bool) async throws -> (
     advice: String, leftOut: RunLeftovers
@@ -121,7 +122,7 @@ package struct RecoverOperation: Sendable {
     try state.update { $0.recovery = .trusting }
   }
 
-  /// Takes a snapshot on the first host that can, skipping those without the script, such as
+  /// Takes a snapshot on the first host that can, skipping hosts without the script, such as
   /// switches.
   private func saveEtcd(onAnyOf hosts: [String], _ observedState: ObservedState) async throws {
     // Prune nothing: the cluster may be set to keep more snapshots than this spec says.
@@ -159,8 +160,8 @@ package struct RecoverOperation: Sendable {
     }
     if try state.read().recovery == .trusting {
       try await rollOut("give all hosts the new CAs") {}
-      // Check nodes only now: the controller manager must be running to mark down nodes as not
-      // Ready.
+      // Check nodes only now: the controller manager must be running to mark unreachable nodes as
+      // not Ready.
       try await steps.requireOwnNodes()
       let cluster: ClusterSpec = session.cluster
       let servers: [String] = cluster.hosts(with: .controlPlane).map(\.name)

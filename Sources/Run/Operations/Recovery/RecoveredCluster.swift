@@ -14,7 +14,7 @@ struct RecoveredCluster: Sendable {
   private let observedState: ObservedState
   private let files: [RecoverableFiles]
 
-  /// - Throws: `Failure` (`preflight`) if they disagree, or if they are not what the spec says.
+  /// - Throws: `Failure` (`preflight`) if the servers disagree, or do not match the spec.
   init(_ observedState: ObservedState, _ files: [RecoverableFiles], hasExpired: (String) -> Bool)
     throws
   {
@@ -89,7 +89,7 @@ struct RecoveredCluster: Sendable {
     return values
   }
 
-  /// The names in the certificate of each API server, and those that the spec gives it.
+  /// The names in each API server's certificate, and the names that the spec requires.
   private var apiNames: [(host: String, present: Set<String>, wanted: Set<String>)] {
     PKIProfile.leaves(for: observedState.cluster).compactMap { request in
       guard case .apiServer(let host) = request.name, let facts = keys.leaves[request.name]?.facts

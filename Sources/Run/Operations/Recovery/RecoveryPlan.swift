@@ -66,7 +66,7 @@ package struct RecoveryPlan: Sendable {
     }
     if !droppedNames.isEmpty {
       let names: String = TerminalText.escape(droppedNames.joined(separator: ", "))
-      warnings.append("the API loses the names \(names); controlPlane.extraSANs keeps them")
+      warnings.append("API certificates lose the names \(names); controlPlane.extraSANs keeps them")
     }
     if cluster.pki.userAuthorities != nil {
       warnings.append("your own CAs stay, and so do the lost certificates that they have signed")
@@ -95,7 +95,7 @@ package struct RecoveryPlan: Sendable {
         "\(cluster.name) is recovered, and rejects the certificates of the lost CAs.", "",
         "Anyone with the lost directory still has these keys. Replace them, with all servers up:",
         "  the token signing key, which can act as any pod: `kubewright tokens rotate-key`",
-        "  the encryption key, which opens snapshots: `kubewright secrets rotate-key`",
+        "  the encryption key, which decrypts snapshots: `kubewright secrets rotate-key`",
       ] + own + [
         "  that machine's SSH key: remove it from authorized_keys on every host", "",
         "Next: `kubewright kubeconfig --merge`, and `kubewright state share` or a backup.",

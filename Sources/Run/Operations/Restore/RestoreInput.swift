@@ -13,7 +13,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The data that the user wants back, and the keys that come with it.
+/// The data to restore, and the keys that come with it.
 package struct RestoreInput: Sendable {
   let source: RestoreSource
   /// The directory of an unpacked backup.
@@ -27,7 +27,7 @@ package struct RestoreInput: Sendable {
     directory = nil
   }
 
-  /// - Throws: `Failure` (`invalidInput`) if its snapshot is not whole.
+  /// - Throws: `Failure` (`invalidInput`) if its snapshot is incomplete.
   package init(backup file: String, unpackedIn directory: String, kind: RestoreFiles.Kind = .backup)
     throws
   {
@@ -74,12 +74,12 @@ package struct RestoreInput: Sendable {
     if let keys = try stateReader.store.heldKeys(withBackup: copy?.path) { return keys }
     throw Failure(
       .state,
-      "the backup is from another cluster: it has another CA than \(stateReader.state.path)",
+      "the backup is from another cluster: its CA differs from the CA in \(stateReader.state.path)",
       remedy: "if you want the backup's cluster, move that directory aside and run restore again"
     )
   }
 
-  /// Gives the state directory the keys that the data needs.
+  /// Installs the keys that the data needs in the state directory.
   func installKeys(for data: DataReport, in session: ClusterSession) throws {
     try session.createState()
     if let copy, !session.state.hasAuthorities {

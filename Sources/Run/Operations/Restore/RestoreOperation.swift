@@ -47,7 +47,7 @@ package struct RestoreOperation: Sendable {
     }
   }
 
-  /// - Throws: `Failure` or `Failures`, which say how far the restore has come.
+  /// - Throws: `Failure` or `Failures`, which report the restore's progress.
   package func run(verifies: Bool = true, agrees: @escaping ApplyOperation.Consent) async throws
     -> ApplyOperation.Outcome
   {

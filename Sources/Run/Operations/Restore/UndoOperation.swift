@@ -5,7 +5,7 @@ package import Planner
 import Spec
 import Values
 
-/// Brings the previous data back, while a restore has stopped the cluster.
+/// Rolls back to the previous data while a restore has the cluster stopped.
 package struct UndoOperation: Sendable {
   private let session: ClusterSession
   private let timeout: Duration

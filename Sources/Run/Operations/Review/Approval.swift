@@ -24,7 +24,8 @@ package actor Approval {
   private let allowsLosses: Bool
   let agrees: ApplyOperation.Consent
 
-  /// `agrees` shows a plan and asks; the user has given `agreement` before.
+  /// `agrees` shows a plan and asks for confirmation; `agreement` is what the user has already
+  /// approved.
   package init(
     of agreement: ApprovedChanges = .nothing,
     allowsLosses: Bool = true,
@@ -59,7 +60,7 @@ package actor Approval {
   /// Remembers the files before the first plan reads them, so that a later edit needs approval.
   func begin(with present: ReferencedFiles?) { files = files ?? present }
 
-  /// Returns whether `plan` may run after the plans `earlier`.
+  /// Returns whether `plan` may run after the `earlier` plans.
   /// - Throws: `Failure` (`state`) for a loss that is not allowed, for anything that a saved plan
   ///   lacks, and if the user declines after the run has begun.
   func allows(

@@ -29,7 +29,7 @@ struct GitCheckout: Sendable {
     return AppliedCommit(id: String(words[1]), time: time, isModified: !changes.isEmpty)
   }
 
-  /// Returns what this checkout is known to lack of `commit`; nil if it lacks nothing.
+  /// Returns the part of `commit` that this checkout is known to lack; nil if it lacks nothing.
   func missingPart(of commit: AppliedCommit) async -> String? {
     guard commit.id.utf8.allSatisfy(\.isHexDigit), let head = await head() else { return nil }
     let name: String = "the commit \(commit.id.prefix(12))"

@@ -10,7 +10,7 @@ package struct PlanOperation: Sendable {
   private let session: ClusterSession
   private let rebuilds: [String]
 
-  /// The plan also discards the state of the workers `rebuilds`.
+  /// The plan also discards the state of the workers in `rebuilds`.
   package init(_ session: ClusterSession, rebuilding rebuilds: [String] = []) {
     self.session = session
     self.rebuilds = rebuilds
@@ -33,7 +33,7 @@ package struct PlanOperation: Sendable {
     return plan
   }
 
-  /// Returns the plan, and what `up --plan` needs of it.
+  /// Returns the plan, and its saved form for `up --plan`.
   package func save() async throws -> (plan: ClusterPlan, saved: SavedPlan) {
     // Hash the files before planning, so that a file edited meanwhile does not count as reviewed.
     let files = try await ReferencedFiles(of: session.cluster).seal(key: session.sealKey)

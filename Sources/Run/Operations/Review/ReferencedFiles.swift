@@ -23,7 +23,8 @@ struct ReferencedFiles: Sendable, Equatable {
   /// As secret as the files: a weak password can be guessed from its digest.
   private var digests: [Digest] = []
 
-  /// Returns the paths of `namedFiles`, and then those of the registries and repositories.
+  /// Returns the paths of `namedFiles`, and then the paths of the registries' and repositories'
+  /// files.
   static func hostFiles(of cluster: ClusterSpec) -> [String] {
     cluster.namedFiles.map(\.path)
       + cluster.registries.flatMap { [$0.caFile, $0.login?.passwordFile] }.compactMap(\.self)

@@ -5,7 +5,7 @@ package import Planner
 import Spec
 import Values
 
-/// A saved plan that is known to be for the spec and the files of a session.
+/// A saved plan that was verified to match a session's spec and files.
 package struct ReviewedPlan: Sendable {
   let agreement: ApprovedChanges
   private let file: String

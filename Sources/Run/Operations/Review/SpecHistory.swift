@@ -65,7 +65,7 @@ struct SpecHistory {
     return plan
   }
 
-  /// Records the files and the commit of a plan that begins to run.
+  /// Records the files and the commit of a plan when it starts to run.
   func record(_ files: ReferencedFiles) async throws {
     if let commit = await checkout?.head(), try session.state.read().appliedCommit != commit {
       try session.state.update { $0.appliedCommit = commit }

@@ -23,10 +23,10 @@ struct Revocation: Sendable {
   private let cluster: ClusterSpec
   private let replacesSharedKey: Bool
   private let isShared: Bool
-  /// The keys to replace, and how far their rotations have come.
+  /// The keys to replace, and the phase of each key's rotation.
   private let phases: [Key: RotationPhase]
 
-  /// Merges the hosts and operator that are `wanted` with those of an `unfinished` revocation.
+  /// Merges the `wanted` hosts and operator into an `unfinished` revocation.
   init(
     _ wanted: RevocationRecord,
     unfinished: RevocationRecord?,

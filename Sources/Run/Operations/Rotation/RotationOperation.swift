@@ -13,7 +13,7 @@ package struct RotationOperation: Sendable {
   package struct Result: Sendable {
     /// The outcome of the last update of the hosts, with what the final comparison has found.
     package let outcome: ApplyOperation.Outcome
-    /// How many secrets a new key encrypts.
+    /// The number of Secrets that were re-encrypted with a new key.
     package let secrets: Int
     package let plan: RotationPlan
   }

@@ -29,7 +29,7 @@ enum RotationStep: Sendable, Equatable {
     case toAllWorkers
     /// Shows its plan and asks first, because an expired CA made it impossible to plan earlier.
     case afterAsking
-    /// The rollout ends with the checks, and may leave out a server.
+    /// The rollout ends with the checks, and may skip a server.
     case renewal
   }
 
@@ -67,7 +67,7 @@ enum RotationStep: Sendable, Equatable {
     case .replaceExpired(let all):
       (
         .replacesCredentials,
-        "new CAs sign all certificates, because these have expired: \(names(all))"
+        "new CAs sign all certificates, because these CAs have expired: \(names(all))"
       )
     case .addSecretsKey: (.replacesCredentials, "all API servers can decrypt with a new key")
     case .useSecretsKey: (.replacesCredentials, "all API servers encrypt with the new key")
@@ -100,7 +100,7 @@ enum RotationStep: Sendable, Equatable {
   }
 }
 
-/// The steps that are left of a rotation.
+/// The remaining steps of a rotation.
 ///
 /// First everything accepts both credentials, then the new one is used, and then the old one is
 /// removed.

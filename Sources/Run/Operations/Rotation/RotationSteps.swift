@@ -15,7 +15,7 @@ struct RotationSteps: Sendable {
   let timeout: Duration
   private let approval: Approval
   private let allowsLosses: Bool
-  /// The hosts that the user has agreed to leave out.
+  /// The hosts that the user has agreed to skip.
   var absent: Set<String> = []
   /// The hosts outside the spec whose nodes do not block the rotation.
   var revoked: [String] = []
@@ -81,7 +81,7 @@ struct RotationSteps: Sendable {
         .invalidInput,
         "Kubewright cannot replace the keys of \(cluster.name)",
         why: "Amazon EKS manages them",
-        remedy: "see the documentation of EKS"
+        remedy: "see the EKS documentation"
       )
     }
   }
@@ -193,15 +193,15 @@ struct RotationSteps: Sendable {
 
   /// Changes the keys or CAs in the state directory.
   ///
-  /// Other operators get them before any host does. If this run is interrupted, one of them may have to
-  /// finish it.
+  /// Other operators get them before any host does. If this run is interrupted, another operator
+  /// may have to finish it.
   func change(_ what: String, _ body: () throws -> Void) async throws {
     await session.events(.note(what))
     try body()
     try await SharedState(session).push()
   }
 
-  /// Restarts all pods, which use the CA and the tokens that they have read at their start.
+  /// Restarts all pods, because they keep using the CA and tokens that they read at startup.
   /// - Throws: the errors of `WorkloadRestart`.
   func restartWorkloads(
     so purpose: WorkloadRestart.Purpose,
@@ -252,7 +252,7 @@ struct RotationSteps: Sendable {
     guard !left.hasObjects else {
       throw Failure(
         .step,
-        "the API server rejects changes of add-ons, which may need the new credentials",
+        "the API server rejects changes to add-ons, which may need the new credentials",
         why: plan.skippedObjects.joined(separator: "\n"),
         remedy: Applier.continueRemedy
       )

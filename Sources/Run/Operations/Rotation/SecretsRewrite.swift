@@ -12,11 +12,11 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Encrypts all secrets with the key that the API servers write with.
+/// Re-encrypts all Secrets with the API servers' current write key.
 struct SecretsRewrite: Sendable {
   let session: ClusterSession
 
-  /// Writes every secret again, which encrypts it with the first key, and checks the result in etcd.
+  /// Rewrites every Secret, which encrypts it with the first key, and checks the result in etcd.
   func run() async throws -> Int {
     await session.events(.phase("encrypt all secrets again"))
     let clients = try await session.stateReader.recordedControlPlane().clients

@@ -6,9 +6,9 @@ import PKI
 import Transport
 import Values
 
-/// The tokens of service accounts in secrets, which never expire.
+/// The service account tokens that are stored in Secrets, which never expire.
 ///
-/// API servers refuse such a token as soon as its secret has another one.
+/// API servers reject such a token as soon as its Secret holds a different token.
 struct StoredTokens: Sendable {
   private let session: ClusterSession
   private let timeout: Duration
@@ -22,7 +22,7 @@ struct StoredTokens: Sendable {
 
   /// Gives every token Secret a token signed by the current key.
   ///
-  /// The controller manager writes a new one where it is missing.
+  /// The controller manager generates a new token for each Secret that lacks one.
   /// - Throws: `Failure` (`deadline`) if it does not.
   func renew() async throws {
     await session.events(.phase("renew the tokens in secrets"))
@@ -60,8 +60,7 @@ struct StoredTokens: Sendable {
     }
   }
 
-  /// Removes the token of a secret; if somebody changes it at the same time, the next poll detects
-  /// that.
+  /// Removes a Secret's token; the next poll detects a concurrent change to the Secret.
   private func replace(_ secret: StoredToken, _ key: String, _ api: KubernetesAPI) async throws {
     let patch: JSONValue = [
       "metadata": ["annotations": .object([Self.mark: .string(key)])], "data": ["token": .null],
@@ -84,7 +83,7 @@ struct StoredTokens: Sendable {
   }
 }
 
-/// A secret with the token of a service account.
+/// A Secret that holds a service account token.
 private struct StoredToken: Sendable {
   let title: String
   let path: String

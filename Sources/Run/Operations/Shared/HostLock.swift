@@ -16,7 +16,7 @@ import Foundation
 /// The operators' lock on one host, which a script holds as long as its connection exists.
 actor HostLock {
   enum State: Sendable {
-    /// The lock is lost, or was not asked for yet.
+    /// The lock is lost, or has not been requested yet.
     case open
     /// This run holds the lock; `version` is the host's version of the shared state.
     case held(version: Int, heard: ContinuousClock.Instant)
@@ -24,7 +24,7 @@ actor HostLock {
     case failed(Failure)
   }
 
-  /// How long the script, which reports every second, may be silent before it counts as ended.
+  /// How long the script, which reports every second, may be silent before it is considered dead.
   private static let silence: Duration = .seconds(10)
 
   private let member: Fleet.Member
@@ -38,7 +38,7 @@ actor HostLock {
     if case .held(_, let heard) = last, heard + Self.silence < .now { .open } else { last }
   }
 
-  /// Asks for the lock once, and returns when `state` has the answer.
+  /// Requests the lock once, and returns when `state` has the result.
   func take() async {
     await release()
     let (answered, signal) = AsyncStream.makeStream(of: Void.self)

@@ -18,8 +18,8 @@ actor OperatorLock {
   /// The lock on each voter, and on previous control planes, which an operator with an older spec
   /// locks.
   private let holds: [String: HostLock]
-  /// The task that locks previous control planes in the background, as a dead one costs an SSH
-  /// timeout.
+  /// The task that locks previous control planes in the background, because a dead host costs an
+  /// SSH timeout.
   private var asking: Task<Void, Never>?
   private var countsPreviousHosts: Bool = false
   /// Why the run has lost the lock permanently.
@@ -128,7 +128,7 @@ actor OperatorLock {
     }
   }
 
-  /// Takes lost locks again, and checks that nobody has changed the cluster in between.
+  /// Reacquires lost locks, and checks that nobody has changed the cluster in between.
   private func confirm(within patience: Duration, writes: Bool = true) async throws {
     if let loss { throw loss }
     do {

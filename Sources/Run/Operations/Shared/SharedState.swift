@@ -32,7 +32,7 @@ package struct SharedState: Sendable {
   }
 
   private var state: StateDirectory { session.state }
-  /// The control planes, and the members of etcd if they send the state with their snapshots.
+  /// The control plane hosts, and the etcd hosts if they copy the state along with their snapshots.
   private var hosts: [String] {
     let roles: [Role] =
       [.controlPlane] + (session.cluster.etcd.snapshots.copiesState ? [.etcd] : [])
@@ -83,7 +83,7 @@ package struct SharedState: Sendable {
         remedy: "run `kubewright state pull`"
       )
     }
-    // Old keys must not replace those that somebody else has made since.
+    // Old keys must not replace keys that another operator has created since.
     try state.requireNewest(previous)
     let key = try JSONEncoder().encode(EncryptedFile.Key(passphrase: passphrase))
     let none = SharedRecord(version: max(previous, floor), digest: Digest(of: ""), key: key)
@@ -113,7 +113,7 @@ package struct SharedState: Sendable {
   /// - Throws: `Failure` (`state`) if somebody else has stored one since.
   package func push() async throws { try await push(sparing: UnresponsiveHosts()) }
 
-  /// Stores a new version, and contacts `silent` hosts only if no other one answers.
+  /// Stores a new version, and contacts `silent` hosts only if no other host answers.
   func push(sparing silent: UnresponsiveHosts) async throws {
     try await state.confirmLock()
     try await settle()
@@ -209,7 +209,7 @@ package struct SharedState: Sendable {
       + "next run stores it"
   )
 
-  /// The file in a copy that says which version it is.
+  /// The file in a copy of the shared state that holds its version number.
   private static let versionFile = "shared-version"
 
   private static func version(in directory: String) -> Int? {
@@ -232,9 +232,10 @@ package struct SharedState: Sendable {
 
   // MARK: Fetch
 
-  /// Replaces the state of this machine by the newest one on the hosts; returns its version.
+  /// Replaces this machine's state with the newest shared state on the hosts; returns its version.
   ///
-  /// Changes that the hosts never got stay, or are set aside if the hosts have a newer version.
+  /// Local changes that were never uploaded are kept, or moved aside if the hosts have a newer
+  /// version.
   /// - Throws: `Failure`: `state` if the hosts have none, or if this machine has the keys of another
   ///   cluster; `invalidInput` for a wrong passphrase.
   package func pull(passphrase: Sensitive) async throws -> Int {
@@ -301,7 +302,8 @@ package struct SharedState: Sendable {
     return version
   }
 
-  /// Protects the changes that only this directory has; returns whether `copy` replaces its content.
+  /// Preserves local changes that were never uploaded; returns whether `copy` replaces the
+  /// directory's content.
   private func makeWay(for copy: StateDirectory, _ version: Int) async throws -> Bool {
     let known = try state.shared()
     guard try state.hasMore(than: copy), try state.digest() != known?.digest else { return true }
@@ -316,7 +318,7 @@ package struct SharedState: Sendable {
     }
     await session.events(
       .note(
-        "warning: the hosts have a newer state, and may never have got this directory's keys and "
+        "warning: the hosts have a newer state, and may lack this directory's keys and "
           + "record; they are now in \(try state.setAside()). Run `kubewright plan`, and finish an "
           + "interrupted command; for `reboot`, name the hosts that are left. Then delete that copy"
       )

@@ -68,7 +68,7 @@ extension ClusterSpec {
     )
   }
 
-  /// Returns the list of the tags of one major release.
+  /// Returns the tag list for one major release.
   private static func tags(of project: String, like tag: String) -> ReleaseList {
     .gitHub(project: project, prefix: String(tag.prefix { $0 != "." }))
   }

@@ -27,13 +27,14 @@ struct VersionedPart: Sendable {
   var list: ReleaseList?
   /// The line of the spec, with `VERSION` for the release.
   let line: String
-  /// The path below `namespaces` of the workload that shows its release.
+  /// The API path, relative to `namespaces/`, of the workload that the component's version is read
+  /// from.
   var workload: String?
   var endOfLife: Timestamp?
 
   static func bare(_ tag: String) -> String { String(tag.drop { $0 == "v" }) }
 
-  /// Returns the numbers of a release, and none for a pre-release or another tag.
+  /// Returns the numeric components of a release; empty for a pre-release or any other tag.
   private static func numbers(_ release: String) -> [Int] {
     guard release.wholeMatch(of: /[0-9]+(\.[0-9]+){1,2}(-flannel[0-9]+)?/) != nil else { return [] }
     return release.split { !$0.isNumber }.compactMap { Int($0) }

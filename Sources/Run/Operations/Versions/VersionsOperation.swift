@@ -9,7 +9,8 @@ import Spec
 import Transport
 import Values
 
-/// Compares the releases of a cluster with those of its spec, and with the newest ones.
+/// Compares a cluster's installed releases with the releases in its spec, and with the newest
+/// releases.
 package struct VersionsOperation: Sendable {
   private let session: ClusterSession
 

@@ -19,7 +19,7 @@ struct CISHost: Sendable {
   private var flags: [String: [String: [String]]] = [:]
   private var configurations: [String: JSONValue] = [:]
 
-  /// Reads the untrusted output, and ignores lines of another form.
+  /// Parses the untrusted output, and ignores malformed lines.
   init(_ output: String) {
     var texts: [String: String] = [:]
     for line in output.split(separator: "\n") {
@@ -48,12 +48,13 @@ struct CISHost: Sendable {
     configurations = texts.compactMapValues { try? YAMLReader.document($0, file: "")?.value }
   }
 
-  /// The values of a repeated flag add up if the flag is a list; otherwise the last value wins.
+  /// The values of a repeated flag are concatenated if the flag is a list; otherwise the last value
+  /// wins.
   func flag(_ name: String, of component: String, isList: Bool) -> String? {
     flags[component]?[name].flatMap { isList ? $0.joined(separator: ",") : $0.last }
   }
 
-  /// Returns a field such as `authorization.mode` as a flag would have it.
+  /// Returns a field such as `authorization.mode`, formatted as a flag value.
   func field(_ path: String, of component: String) -> String? {
     let keys: [String] = path.split(separator: ".").map(String.init)
     guard let value = keys.reduce(configurations[component], { $0?[$1] }), value != .null else {

@@ -10,7 +10,7 @@ import Values
 struct NodeApplier: Sendable {
   let planner: NodePlanner
 
-  /// Patches the nodes, and deletes those of previous workers that are `listed`.
+  /// Patches the nodes, and deletes the `listed` Nodes of previous workers.
   func apply(_ listed: [ObjectChange], _ api: KubernetesAPI, events: EventSink) async throws {
     let nodes = try await patch(api, events: events)
     for name in planner.previous
@@ -21,7 +21,7 @@ struct NodeApplier: Sendable {
     }
   }
 
-  /// Patches the nodes of workers; returns all nodes as they were.
+  /// Patches the workers' Nodes; returns all Nodes as they were before.
   func patch(_ api: KubernetesAPI, events: EventSink) async throws -> [String: JSONValue] {
     let nodes = try await api.nodes(for: planner)
     for host in planner.hosts where try await patch(host, nodes[host.name], api) {

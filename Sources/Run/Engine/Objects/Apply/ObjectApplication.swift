@@ -6,7 +6,7 @@ import Objects
 import Planner
 import Values
 
-/// Writes objects to the API, and waits while it cannot accept them yet.
+/// Writes objects to the API, and retries while the API cannot accept them yet.
 struct ObjectApplication: Sendable {
   let method: ApplyMethod
   let prerequisites: Prerequisites
@@ -14,8 +14,8 @@ struct ObjectApplication: Sendable {
   /// How long a webhook may take to start once it has its certificate.
   var webhookTimeout = Duration.zero
 
-  /// How long the API server may need to serve a new kind, and a kubelet to mount the certificate
-  /// that a webhook has made for itself.
+  /// How long the API server may need to serve a new kind, and a kubelet to mount a certificate
+  /// that a webhook generated for itself.
   static let timeout = Duration.seconds(90)
 
   /// How long admission caches may take to see a ServiceAccount, class or schema from this run.
@@ -70,7 +70,7 @@ struct ObjectApplication: Sendable {
       var failure = object.failure(refusal)
       let why = failure.why ?? failure.what
       guard poll.elapsed < limit, try await poll.again(why, after: .milliseconds(500)) else {
-        // The object may be right, while a webhook or an API is down.
+        // The object may be valid, and rejected only because a webhook or an API is down.
         if refusal.mayPass, !refusal.isMissingGround {
           failure.kind = .step
           failure.recommend(Applier.continueRemedy)

@@ -8,7 +8,8 @@ import Releases
 import Spec
 import Values
 
-/// The steps that store a chart's delete hooks, and that run them after it has left the spec.
+/// The steps that store a chart's delete hooks, and that run them after the chart is removed from
+/// the spec.
 extension ObjectRun {
   func storeDeleteHooks(_ listed: [ObjectChange], of release: Release) async throws {
     let secret = DeleteHooks.secret(storing: release)

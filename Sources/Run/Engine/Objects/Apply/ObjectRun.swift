@@ -17,7 +17,7 @@ struct ObjectRun: Sendable {
   var isBlind = false
   /// How long one hook may take, or a rollout without progress.
   let timeout: Duration
-  /// The nodes that the run leaves out, for whose pods a rollout may wait in vain.
+  /// The nodes that the run skips, whose pods may stall a rollout.
   var skippedNodes: Set<String> = []
   var tolerated: Set<String> = []
   let api: KubernetesAPI
@@ -65,7 +65,7 @@ struct ObjectRun: Sendable {
   /// It compares them again, because earlier steps may have installed their CRDs and webhooks.
   private func apply(_ listed: [ObjectChange]) async throws {
     var left = Dictionary(listed.map { ($0.identity, $0) }) { first, _ in first }
-    let what = "the cluster has the kinds of all objects"
+    let what = "the API serves all object kinds"
     let poll = Poll(until: what, timeout: ObjectApplication.timeout, events)
     while true {
       let found = try await reader.comparison(of: desired, prunes: false, only: Set(left.keys))

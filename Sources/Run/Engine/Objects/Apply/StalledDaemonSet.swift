@@ -5,14 +5,14 @@ import Values
 
 /// Finishes the restart of a DaemonSet while a node is down.
 ///
-/// Its controller counts that node's pod as unavailable, and so replaces no other one.
+/// The DaemonSet controller counts that node's pod as unavailable, and so replaces no other pod.
 struct StalledDaemonSet {
   private var most: Int = 0
   private var last: [NodePod] = []
 
   /// Evicts one old pod if the others are ready and stable; returns whether all are new and ready.
   ///
-  /// `pods` are those on the nodes that work.
+  /// `pods` are the pods on working nodes.
   mutating func advance(_ pods: [(pod: NodePod, isNew: Bool)], _ api: KubernetesAPI) async throws
     -> Bool
   {

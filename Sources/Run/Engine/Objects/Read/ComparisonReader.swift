@@ -10,7 +10,7 @@ import Spec
 import Synchronization
 import Values
 
-/// Reads from one API server what the comparison of objects needs; it writes only as dry runs.
+/// Reads the data for comparing objects from one API server; its only writes are dry runs.
 struct ComparisonReader: Sendable {
   let api: KubernetesAPI
 

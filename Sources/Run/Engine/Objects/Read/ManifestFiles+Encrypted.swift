@@ -5,7 +5,7 @@ import Platform
 import Values
 
 extension ManifestFiles {
-  /// Returns the objects of a file; it decrypts them unless an operator in the cluster does.
+  /// Parses the objects in a file, and decrypts them unless an in-cluster operator does that.
   static func parse(_ stored: [UInt8], file: String) throws(Failure) -> (
     objects: [APIObject], faults: [Diagnostic]
   ) {

@@ -26,7 +26,7 @@ package enum ManifestFiles {
     try await read(sources) { try await artifacts.pinnedFile($0, digest: $1) }
   }
 
-  /// Reads the files and directories among `sources`, and leaves the URLs out.
+  /// Reads the files and directories among `sources`, and skips the URLs.
   package static func readLocal(_ sources: [ManifestSource]) async throws -> [APIObject] {
     try await read(sources) { _, _ in nil }
   }

@@ -14,7 +14,7 @@ package import Values
 /// Renders the charts and reads the API for one plan; the target `Objects` decides what changes.
 package struct ObjectReader: Sendable {
   package let cluster: ClusterSpec
-  /// The objects of `spec.manifests`; nil if they and the add-ons wait for another plan.
+  /// The objects of `spec.manifests`; nil if they and the add-ons are deferred to a later plan.
   private(set) var manifests: [APIObject]?
   /// The charts to render; empty for an intermediate step of a multi-step upgrade.
   private let charts: [Chart]
@@ -167,7 +167,7 @@ package struct ObjectReader: Sendable {
     return (all.filter(isAwaited), all.filter { !isAwaited($0) })
   }
 
-  /// The objects of the pod network, as far as the spec brings it.
+  /// The pod network's objects among the spec's manifests and charts.
   var network: [APIObject] { ((manifests ?? []) + releases.flatMap(\.objects)).filter(isNetwork) }
 
   /// Without a preset, only host networking distinguishes the pod network's agents from other
@@ -180,7 +180,7 @@ package struct ObjectReader: Sendable {
       && object.content["spec"]?["template"]?["spec"]?["hostNetwork"] == true
   }
 
-  /// Warns of refused pods that no step waits for, such as those that a chart's operator starts.
+  /// Warns about rejected pods that no step waits for, such as pods that a chart's operator starts.
   func reportRefusedPods(to events: EventSink) async {
     guard spec.hasAddons, !releases.isEmpty else { return }
     let namespaces = releases.map(\.spec.namespace).distinct
@@ -198,7 +198,7 @@ package struct ObjectReader: Sendable {
     }
   }
 
-  /// Returns the objects as the plan has seen them.
+  /// Returns the objects as they were rendered for the plan.
   func planned(_ api: KubernetesAPI) async throws -> DesiredObjects {
     var desired = try await desired(releases, api)
     desired.held = isBlind ? try await ComparisonReader(api: api).held(in: desired.order) : held

@@ -11,12 +11,12 @@ struct PodHistory {
   private var firstSeen: [String: Duration] = [:]
   /// How often each container of each pod had restarted at the first poll.
   private var previousRestarts: [String: [String: Int]] = [:]
-  /// The highest value of each count, so that pods which come and go do not count as progress.
+  /// The highest value of each counter, so that flapping pods do not count as progress.
   private var records: [String: Int] = [:]
-  /// When the rollout last got further, or a node was still creating one of its pods.
+  /// When the rollout last made progress, or a node was still creating one of its pods.
   private var lastActivity: Duration?
 
-  /// How long a lasting problem may exist before it counts: a registry may fail once.
+  /// How long a persistent problem is tolerated, because a registry may fail once.
   private static let timeout = Duration.seconds(10)
 
   /// How long a crash loop is tolerated after the rollout last made progress.
@@ -80,7 +80,8 @@ struct PodHistory {
 
   /// Whether the pod crashed before the wait, and the run may have repaired the cause.
   ///
-  /// It gets two more starts: at the first, it may still see the previous ConfigMap.
+  /// The pod is allowed two more starts, because the first start may still see the previous
+  /// ConfigMap.
   private mutating func mayRecover(_ pod: JSONValue) -> Bool {
     var restarts: [String: Int] = [:]
     for key in ["initContainerStatuses", "containerStatuses"] {

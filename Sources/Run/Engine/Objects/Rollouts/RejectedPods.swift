@@ -45,9 +45,11 @@ struct RejectedPods: Sendable {
       ?? ["active", "succeeded", "failed"].allSatisfy { object["status"]?[$0]?.integer ?? 0 == 0 }
   }
 
-  /// Returns the workload and the reason, in which a webhook may quote the pod's `secrets`.
+  /// Returns the workload and the reason, redacting the pod's `secrets`, which a webhook may quote.
   func description(hiding secrets: [Sensitive]) -> String {
-    TerminalText.escape("\(workload.title) gets no pods: \(Redactor(secrets).redact(message))")
+    TerminalText.escape(
+      "\(workload.title) cannot create pods: \(Redactor(secrets).redact(message))"
+    )
   }
 
   /// Returns advice on how to get the pods admitted.

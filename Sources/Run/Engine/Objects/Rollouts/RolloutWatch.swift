@@ -78,7 +78,7 @@ struct RolloutWatch {
 
   private var refusals: [String] { latest.refused.map { $0.description(hiding: secrets) } }
 
-  /// Leaves out the pods of a Deployment's earlier versions, which stay until the new ones run.
+  /// Omits the pods of a Deployment's earlier revisions, which stay until the new pods run.
   static func newest(_ pods: [JSONValue]) -> [JSONValue] {
     func version(_ pod: JSONValue) -> String? {
       pod["metadata"]?["labels"]?["pod-template-hash"]?.string
@@ -124,7 +124,7 @@ struct RolloutWatch {
 }
 
 extension APIObject {
-  /// `NAMESPACE/NAME`, as `--tolerate` takes it.
+  /// `NAMESPACE/NAME`, the format of `--tolerate`.
   var workloadName: String { "\(namespace ?? "default")/\(name)" }
 }
 

@@ -15,7 +15,7 @@ struct Rollouts: Sendable {
   private(set) var refused: [RejectedPods] = []
   /// Host-network pods that may be CNI agents; read only while nodes lack a pod network.
   private(set) var networkPods: [JSONValue] = []
-  /// Numbers that grow during a rollout, by what they count.
+  /// Counters that increase during a rollout, by name.
   private(set) var counts: [String: Int] = [:]
 
   init() {}

@@ -19,11 +19,11 @@ struct WorkloadIdentity: Sendable {
     own = parts[2]
   }
 
-  /// `NAMESPACE/NAME`, as `--tolerate` takes it.
+  /// `NAMESPACE/NAME`, the format of `--tolerate`.
   var name: String { "\(namespace)/\(own)" }
 }
 
 extension [ObjectChange] {
-  /// The identities of the workloads among them.
+  /// The identities of the workloads among these changes.
   var workloads: [String] { map(\.identity).filter { WorkloadIdentity($0) != nil } }
 }
