@@ -41,8 +41,8 @@ package struct LocalCommand: Sendable, Equatable {
 
   /// Runs the command with `input`, and returns its outcome for every exit code.
   ///
-  /// Cancelling the task terminates the command. `takes` gets each line of standard error, and the
-  /// outcome does not include the lines for which it returns true.
+  /// Cancelling the task terminates the command. `takes` is called with each line of standard
+  /// error; lines for which it returns true are omitted from the outcome.
   /// - Throws: `Failure` (`artifact`) if it cannot be started, `CancellationError`.
   package func outcome(
     input: String = "",

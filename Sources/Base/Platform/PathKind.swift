@@ -6,7 +6,7 @@ package enum PathKind: Sendable {
   /// Anything else, also a pipe or a device.
   case file
 
-  /// Returns nil if nothing can be reached at `path`.
+  /// Returns nil if `path` does not exist or is inaccessible.
   package init?(at path: String) {
     var status = stat()
     // The C library would stop at a NUL byte, and look at another path.

@@ -11,7 +11,7 @@ import Foundation
 
 /// A temporary directory, which only this user can read.
 ///
-/// It is deleted with its last reference.
+/// It is deleted when its last reference is released.
 package final class PrivateDirectory: Sendable {
   package let path: String
   private let parent: RunDirectory

@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package enum RealPath {
-  /// Returns the absolute path without links; nil if nothing can be reached at `path`.
+  /// Returns the absolute path with symlinks resolved; nil if `path` is missing or inaccessible.
   package static func of(_ path: String) -> String? {
     guard !path.utf8.contains(0), let resolved = realpath(path, nil) else { return nil }
     defer { free(resolved) }

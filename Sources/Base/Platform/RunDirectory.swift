@@ -59,7 +59,7 @@ package final class RunDirectory: Sendable {
     rename("\(path)/new", "\(path)/lock")
   }
 
-  /// Returns the path of a new directory inside.
+  /// Returns the path of a new subdirectory.
   func next() -> String {
     names.withLock {
       $0 += 1
@@ -79,7 +79,7 @@ package final class RunDirectory: Sendable {
     for name in names where name.hasPrefix(prefix) && name.utf8.count == prefix.utf8.count + 6 {
       let directory = "\(base)/\(name)"
       var status = stat()
-      // In the directory of another user, the lock could be a link to any file.
+      // In another user's directory, the lock could be a symlink to any file.
       guard lstat(directory, &status) == 0, status.st_mode & S_IFMT == S_IFDIR,
         status.st_uid == geteuid(), access("\(directory)/lock", F_OK) == 0,
         let lock = try? FileLock("\(directory)/lock")

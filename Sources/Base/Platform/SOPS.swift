@@ -23,7 +23,7 @@ struct SOPS {
   /// touch.
   private static let results = Mutex<[Digest: Result<Sensitive, Failure>]>([:])
 
-  /// Returns the clear text; it blocks while `sops` runs, once for each file and text.
+  /// Returns the plaintext, and blocks while `sops` runs; results are cached by file and content.
   func decrypt(_ text: String) throws(Failure) -> Sensitive {
     let key = Digest(of: "\(path)\0\(text)")
     let result = Self.results.withLock { results -> Result<Sensitive, Failure>? in
@@ -55,7 +55,7 @@ struct SOPS {
     defer { withExtendedLifetime(directory) {} }
     let input = "\(directory.path)/encrypted"
     let log = "\(directory.path)/log"
-    // Git may have changed the line ends, which sops does not accept in every format.
+    // Git may have converted the line endings, which sops does not accept in every format.
     try directory.write(text.replacing("\r\n", with: "\n"), to: input)
     // A .sops.yaml of the working directory could change the indentation, and so a host's file.
     let words = [

@@ -2,11 +2,11 @@
 
 package import Values
 
-/// A file that a spec names, decrypted if SOPS has encrypted it.
+/// A file that a spec references, decrypted if it is SOPS-encrypted.
 package struct SpecFile: Sendable {
   /// The bytes on the disk.
   package let stored: [UInt8]
-  /// The clear text; nil if the file is not encrypted.
+  /// The plaintext; nil if the file is not encrypted.
   package let decrypted: Sensitive?
   private let path: String
   private let what: String
@@ -57,7 +57,7 @@ package struct SpecFile: Sendable {
     markedText(bytes).flatMap { SOPSFormat(of: $0) } != nil
   }
 
-  /// Whether a regular file is encrypted; reading a pipe would empty it.
+  /// Whether a regular file is encrypted; pipes are skipped, because reading consumes their data.
   package static func isEncrypted(at path: String) -> Bool {
     var status = stat()
     guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG,

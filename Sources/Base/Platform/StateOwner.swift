@@ -8,8 +8,8 @@ import Foundation
 
 /// Preserves the ownership of a state directory when root writes to it, from a timer or with sudo.
 package enum StateOwner {
-  /// Gives root's file or directory at `path`, and its contents, to the owner of the directory
-  /// above it.
+  /// Changes the owner of a root-owned file or directory at `path`, recursively, to the owner of
+  /// its parent directory.
   ///
   /// Does nothing outside `.kubewright`. Skips symbolic and hard links, because their targets may
   /// belong elsewhere. Ignores errors, because a file system without owners does not restrict

@@ -6,7 +6,7 @@ package import System
 package import SystemPackage
 #endif
 
-/// Makes the paths and descriptors that swift-subprocess takes.
+/// Creates the paths and descriptors that swift-subprocess expects.
 ///
 /// On macOS they are types of the module System, which differ from those of SystemPackage.
 package enum SubprocessBridge {

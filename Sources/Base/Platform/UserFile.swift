@@ -3,7 +3,7 @@
 import SystemPackage
 package import Values
 
-/// Reads the files that users write, or pipes in their place.
+/// Reads user-supplied files, which may also be pipes.
 package enum UserFile {
   /// Returns the text of a file in UTF-8, in UTF-16 or with a byte order mark.
   ///
@@ -18,7 +18,7 @@ package enum UserFile {
     try text(of: bytes(path, limit: limit, what: what, remedy: remedy), path: path, what: what)
   }
 
-  /// Decodes the bytes of a file in the same way.
+  /// Decodes a file's bytes as UTF-8 or UTF-16, with or without a byte order mark.
   package static func text(of bytes: [UInt8], path: String, what: String) throws(Failure) -> String
   {
     let text = UserText.utf8(bytes)

@@ -4,13 +4,13 @@ extension UInt8 {
   /// `0` to `9`.
   package var isDigit: Bool { (UInt8(ascii: "0")...UInt8(ascii: "9")).contains(self) }
 
-  /// A digit of base 16 of either case.
+  /// A hexadecimal digit in either case.
   package var isHexDigit: Bool {
     isDigit || (UInt8(ascii: "a")...UInt8(ascii: "f")).contains(self)
       || (UInt8(ascii: "A")...UInt8(ascii: "F")).contains(self)
   }
 
-  /// An ASCII letter of lower case.
+  /// A lower-case ASCII letter.
   package var isLowercaseLetter: Bool { (UInt8(ascii: "a")...UInt8(ascii: "z")).contains(self) }
 
   var isUppercaseLetter: Bool { self >= 0x41 && self <= 0x5A }

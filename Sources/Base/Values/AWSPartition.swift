@@ -8,7 +8,7 @@ package struct AWSPartition: Sendable, Hashable {
   package let suffix: String
   /// The suffix of its host names that have IPv4 and IPv6 addresses.
   package let dualStackSuffix: String
-  /// The prefix of its region names; empty for the standard partition, which has all others.
+  /// The prefix of its region names; empty for the standard partition, which has all other regions.
   let regionPrefix: String
 
   /// Returns the partition of a region.

@@ -33,7 +33,7 @@ package struct CIDR: Sendable, Hashable, TextCodable, LosslessStringConvertible 
 
   package var family: IPAddress.Family { base.family }
 
-  /// The number of bits that differ between its addresses.
+  /// The number of host bits in its addresses.
   package var hostBits: Int { family.width - prefix }
 
   /// The number of addresses, including the first and the last; `.max` if there are more.

@@ -11,7 +11,7 @@ package enum Excerpt {
     return "'\(shown)'"
   }
 
-  /// Whether a terminal only shows the character, without a side effect.
+  /// Whether a terminal displays the character without side effects.
   package static func isHarmless(_ scalar: Unicode.Scalar) -> Bool {
     switch scalar.properties.generalCategory {
     case .control, .format, .lineSeparator, .paragraphSeparator, .privateUse, .surrogate,

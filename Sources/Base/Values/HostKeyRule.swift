@@ -57,7 +57,7 @@ package enum HostKeyRule: Sendable, Equatable, CustomStringConvertible {
     }
   }
 
-  /// The line of known_hosts for any name and port; nil until the host has shown its key.
+  /// The known_hosts line for any name and port; nil until the host has presented its key.
   package var knownHostsLine: String? {
     switch self {
     case .key(let key): "* \(key)\n"

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// An IPv4 or IPv6 address, in the text form that Go and the kernel write too.
+/// An IPv4 or IPv6 address, formatted as Go and the kernel format it.
 package struct IPAddress: Sendable, Hashable, TextCodable, LosslessStringConvertible {
   package static let noun = "IP address"
 
@@ -24,7 +24,7 @@ package struct IPAddress: Sendable, Hashable, TextCodable, LosslessStringConvert
     self.low = low
   }
 
-  /// Creates an IPv4 address from its number in host byte order.
+  /// Creates an IPv4 address from its integer value in host byte order.
   package init(raw: UInt32) { self.init(.ipv4, high: 0, low: UInt64(raw)) }
 
   /// Creates an IPv6 address from its eight groups; missing ones are 0.
@@ -36,7 +36,7 @@ package struct IPAddress: Sendable, Hashable, TextCodable, LosslessStringConvert
     self.init(.ipv6, high: joined(all.prefix(4)), low: joined(all.dropFirst(4)))
   }
 
-  /// Creates an address from the octets of a certificate; nil if they are not 4 or 16.
+  /// Creates an address from a certificate's octets; nil unless there are 4 or 16 octets.
   package init?(octets: some Collection<UInt8>) {
     let bytes = octets.map(UInt64.init)
     guard bytes.count == 4 || bytes.count == 16 else { return nil }
@@ -75,7 +75,7 @@ package struct IPAddress: Sendable, Hashable, TextCodable, LosslessStringConvert
   /// The address 0.0.0.0.
   package static let unspecified = Self(raw: 0)
 
-  /// The number of an IPv4 address in host byte order.
+  /// The integer value of an IPv4 address in host byte order.
   package var raw: UInt32 { UInt32(truncatingIfNeeded: low) }
 
   package var isLoopback: Bool {
@@ -91,7 +91,7 @@ package struct IPAddress: Sendable, Hashable, TextCodable, LosslessStringConvert
     family == .ipv4 ? dottedDecimal : IPv6Text.text(of: groups)
   }
 
-  /// The text in a URL and in front of a port: IPv6 addresses are in brackets.
+  /// The address as written in a URL or before a port: IPv6 addresses are in brackets.
   package var host: String { family == .ipv4 ? dottedDecimal : "[\(description)]" }
 
   private var dottedDecimal: String {
@@ -145,7 +145,7 @@ extension IPAddress {
 
   /// Keeps the first `prefix` bits, and sets the others to 0, or to 1 for the last address.
   func masked(_ prefix: Int, last: Bool = false) -> Self {
-    // The bits of IPv4 are the last 32 of 128.
+    // An IPv4 address occupies the last 32 of the 128 bits.
     let kept = prefix + 128 - family.width
     func mask(_ bits: Int) -> UInt64 {
       bits <= 0 ? 0 : bits >= 64 ? .max : .max << UInt64(64 - bits)

@@ -10,7 +10,7 @@ enum IPv6Text {
     else { return nil }
     var halves: [[UInt16]] = [[]]
     var parts = text.split(separator: ":", omittingEmptySubsequences: false)[...]
-    // `::` at an end leaves two empty parts there, and one anywhere else.
+    // Splitting at `::` gives two empty parts at either end, and one empty part elsewhere.
     if text.hasPrefix("::") { parts = parts.dropFirst() }
     if text.hasSuffix("::") { parts = parts.dropLast() }
     for (index, part) in parts.enumerated() {
@@ -34,7 +34,7 @@ enum IPv6Text {
     return groups.prefix(6) == [0, 0, 0, 0, 0, 0xFFFF] ? nil : groups
   }
 
-  /// Writes the first of the longest runs of zeros as `::`.
+  /// Formats the groups, compressing the first longest run of zeros to `::`.
   static func text(of groups: [UInt16]) -> String {
     var longest = 0..<0
     var start = 0

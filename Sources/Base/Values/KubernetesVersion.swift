@@ -25,7 +25,7 @@ package struct Minor: Sendable, Hashable, Comparable, TextCodable, LosslessStrin
   }
 }
 
-/// A release of three numbers, written with a leading v: v1.20.2.
+/// A three-part release version, written with a leading v: v1.20.2.
 package struct KubernetesVersion: Sendable, Hashable, Comparable, TextCodable,
   LosslessStringConvertible
 {
@@ -61,7 +61,7 @@ package struct KubernetesVersion: Sendable, Hashable, Comparable, TextCodable,
   }
 }
 
-/// Decimal numbers between dots, without signs or leading zeros.
+/// Parses dot-separated decimal numbers, without signs or leading zeros.
 private func releaseNumbers(_ text: Substring, count: Int) -> [Int]? {
   let parts = text.split(separator: ".", omittingEmptySubsequences: false)
   let numbers = parts.compactMap { part in

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Makes text safe in HTML and XML, also inside quotes.
+/// Escapes text for HTML and XML, including quoted attribute values.
 package enum MarkupText {
   package static func escape(_ text: String) -> String {
     var escaped = ""
@@ -11,7 +11,7 @@ package enum MarkupText {
       case ">": escaped += "&gt;"
       case "\"": escaped += "&quot;"
       case "'": escaped += "&#39;"
-      // XML 1.0 has no way to write the other control characters.
+      // XML 1.0 cannot represent the other control characters.
       case "\t", "\n", "\r", " "...: escaped.unicodeScalars.append(scalar)
       default: escaped += "\u{FFFD}"
       }

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Names of hosts in messages.
+/// Formats lists of host names for messages.
 package enum NameList {
   /// Returns a list that stays short in a large cluster: `a, b, c, d, e and 7 more`.
   package static func of(_ names: [String]) -> String {

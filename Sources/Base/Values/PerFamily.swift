@@ -2,7 +2,7 @@
 
 /// A value for the first IP family of a cluster, and one for the second if it has two (dual stack).
 ///
-/// Its text is that of Kubernetes' flags: `10.0.0.1`, or `10.0.0.1,fd00::1`.
+/// It is formatted as in Kubernetes flags: `10.0.0.1`, or `10.0.0.1,fd00::1`.
 package struct PerFamily<Value: LosslessStringConvertible & Hashable & Sendable>: Hashable, Sendable
 {
   package var first: Value

@@ -13,7 +13,7 @@ extension String {
       case "\\": quoted += "\\\\"
       case "\n": quoted += "\\n"
       case "\t": quoted += "\\t"
-      // YAML reads these as line breaks, or refuses them.
+      // YAML treats these characters as line breaks, or rejects them.
       case "\u{0}"..."\u{1f}", "\u{7f}"..."\u{9f}", "\u{2028}", "\u{2029}", "\u{feff}", "\u{fffe}",
         "\u{ffff}":
         let digits = String(scalar.value, radix: 16)

@@ -4,7 +4,7 @@
 package enum TerminalText {
   /// Escapes control characters and direction marks as JSON does, so that JSON keeps its meaning.
   ///
-  /// Tabs stay, and line ends if `lines` is true.
+  /// Tabs are preserved, and so are line breaks if `lines` is true.
   package static func escape(_ text: String, keepingLines lines: Bool = false) -> String {
     if text.utf8.allSatisfy({ (0x20..<0x7f).contains($0) || $0 == 0x0a && lines }) { return text }
     guard text.unicodeScalars.contains(where: { isUnsafe($0, lines) }) else { return text }

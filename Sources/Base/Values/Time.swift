@@ -2,9 +2,9 @@
 
 /// A monotonic clock.
 package protocol TimeSource: Sendable {
-  /// The time since some fixed moment.
+  /// The time since an arbitrary fixed point.
   var now: Duration { get }
-  /// The date of a simulation; nil for the date of the system.
+  /// The simulated date; nil to use the system date.
   var date: Timestamp? { get }
 
   /// - Throws: only cancellation.
@@ -15,9 +15,9 @@ extension TimeSource {
   package var date: Timestamp? { nil }
 }
 
-/// The clock of all waits in a run.
+/// The clock for all waits in a run.
 ///
-/// Simulations and tests inject another one with `Time.$source.withValue`.
+/// Simulations and tests inject a different clock with `Time.$source.withValue`.
 package enum Time {
   @TaskLocal package static var source: any TimeSource = SystemTime()
 

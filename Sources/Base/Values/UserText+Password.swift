@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension UserText {
-  /// Returns the contents of a password's file without the line breaks that editors add at the end.
+  /// Returns a password file's contents without the trailing line breaks that editors add.
   package static func password(_ bytes: [UInt8], path: String) throws -> Sensitive {
     var end = bytes.endIndex
     while end > 0, bytes[end - 1] == 0x0A || bytes[end - 1] == 0x0D { end -= 1 }

@@ -9,10 +9,10 @@ package enum UserText {
 
   /// Returns the text in UTF-8, without a byte order mark.
   ///
-  /// Bytes without the mark of UTF-8 or UTF-16 stay as they are.
+  /// Input without a UTF-8 or UTF-16 byte order mark is returned unchanged.
   package static func utf8(_ bytes: [UInt8]) -> [UInt8] {
     if bytes.starts(with: [0xEF, 0xBB, 0xBF]) { return Array(bytes[3...]) }
-    // The mark of UTF-32 begins like that of UTF-16.
+    // The UTF-32 byte order mark begins with the UTF-16 mark.
     let isLittleEndian =
       bytes.starts(with: [0xFF, 0xFE]) && !bytes.starts(with: [0xFF, 0xFE, 0, 0])
     guard isLittleEndian || bytes.starts(with: [0xFE, 0xFF]) else { return bytes }
@@ -25,7 +25,7 @@ package enum UserText {
     _ = transcode(units.makeIterator(), from: UTF16.self, to: UTF8.self, stoppingOnError: false) {
       text.append($0)
     }
-    // Half a character at the end is corruption, like any other invalid sequence.
+    // A truncated final character is corruption, like any other invalid sequence.
     if !bytes.count.isMultiple(of: 2) { text += "\u{FFFD}".utf8 }
     return text
   }

@@ -4,9 +4,9 @@ import Values
 
 /// Turns JSON into YAML with the same values on the same lines.
 ///
-/// Most JSON is YAML. These parts are not, and kubectl reads them: objects that follow each other
-/// (`jq '.items[]'`), surrogate pairs (Python's `json.dump`), tabs outside of objects, long keys,
-/// and some characters in strings that YAML forbids or takes for line breaks.
+/// Most JSON is valid YAML. These constructs are not, but kubectl accepts them: concatenated
+/// objects (`jq '.items[]'`), surrogate pairs (Python's `json.dump`), tabs outside of objects, long
+/// keys, and some characters in strings that YAML forbids or treats as line breaks.
 struct JSONStream {
   private let text: UnsafePointer<UInt8>
   private let count: Int
@@ -76,7 +76,7 @@ struct JSONStream {
     return false
   }
 
-  /// Whether the string that begins here is a key that YAML takes only after `?`.
+  /// Whether the string that begins here is a key that YAML accepts only after `?`.
   ///
   /// Other keys have their colon on the same line, within 1,024 characters. Escaping can make a
   /// key four times as long.
@@ -121,7 +121,7 @@ struct JSONStream {
     replace(12, with: 0x10000 + (UInt32(first & 0x3FF) << 10 | UInt32(second & 0x3FF)))
   }
 
-  /// Returns the number of `\uXXXX`.
+  /// Returns the code unit of a `\uXXXX` escape.
   private func unit(at start: Int) -> UInt16? {
     guard start + 6 <= count, text[start] == 0x5C, text[start + 1] == 0x75 else { return nil }
     let digits = UnsafeBufferPointer(start: text + start + 2, count: 4)

@@ -2,7 +2,7 @@
 
 import Values
 
-/// Characters that get into a file by pasting from a web page, or by another encoding.
+/// Detects stray characters from web page copy-and-paste, or from a wrong encoding.
 enum StrayCharacter {
   /// Returns the error for a character that is invisible or looks like a space; nil for others.
   static func invisible(_ character: Unicode.Scalar, at position: SourcePosition) -> YAMLError? {
@@ -22,7 +22,7 @@ enum StrayCharacter {
     return "U+" + String(repeating: "0", count: max(0, 4 - digits.count)) + digits
   }
 
-  /// Returns the fault for an invisible character where YAML needs a space or a line's end.
+  /// Returns the error for an invisible character where YAML expects a space or a line break.
   ///
   /// `characters` begin at `start`. Between words, such a character can be intended.
   static func misplaced(in characters: [Unicode.Scalar], at start: SourcePosition) -> YAMLError? {
@@ -41,7 +41,7 @@ enum StrayCharacter {
     return nil
   }
 
-  /// Returns the fault of a key or a value.
+  /// Returns the error for a stray character in a key or a value.
   fileprivate static func fault(in text: String, at start: SourcePosition, isPlain: Bool)
     -> YAMLError?
   {
@@ -54,7 +54,8 @@ enum StrayCharacter {
 }
 
 extension YAMLNode {
-  /// The first key or value with an invalid byte, or with an invisible character for a space.
+  /// The error for the first key or value with an invalid byte, or with an invisible character in
+  /// place of a space.
   package var strayCharacter: YAMLError? {
     switch content {
     case .scalar(let scalar):

@@ -4,7 +4,7 @@ package import Values
 
 /// Why a text cannot be read as YAML.
 ///
-/// Reading stops at the first fault.
+/// Parsing stops at the first error.
 package struct YAMLError: Error {
   package let diagnostic: Diagnostic
 
@@ -23,7 +23,7 @@ package struct YAMLError: Error {
     let message =
       switch limit {
       case .nesting: "is nested more than \(limit.text) deep"
-      case .aliasedValues, .aliasedBytes: "the aliases up to here repeat more than \(limit.text)"
+      case .aliasedValues, .aliasedBytes: "the aliases up to here expand to more than \(limit.text)"
       default: "the file has more than \(limit.text)"
       }
     self.init(at: position, message + " (docs/limits.md)")
@@ -31,7 +31,7 @@ package struct YAMLError: Error {
 
   /// Turns a parser error into a message that helps the user fix the file.
   init(_ problem: String, at position: SourcePosition, in text: YAMLText, context: Context?) {
-    // libyaml looks ahead, and can meet its own limit first.
+    // libyaml looks ahead, and can hit its own limit first.
     if problem.hasPrefix("Maximum nesting level") {
       self.init(exceeding: .nesting, at: position)
       return
@@ -48,7 +48,7 @@ package struct YAMLError: Error {
     let line = text.line(position.line)
     let character = line.dropFirst(position.column - 1).first
     let beginsLine = line.prefix(position.column - 1).allSatisfy { $0 == " " || $0 == "-" }
-    // If something is not closed, its start is a better position than the end of the file.
+    // For an unterminated construct, its start is a more useful position than the end of the file.
     let isUnended = problem.contains("end of stream")
     let place = isUnended ? context?.position ?? position : position
     switch (problem, character) {

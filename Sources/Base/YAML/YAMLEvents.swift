@@ -3,10 +3,10 @@
 import CYaml
 import Values
 
-/// The events that libyaml finds in a text, one after the other.
+/// Streams libyaml's parser events for a text.
 ///
-/// libyaml comes with the package Yams. Yams itself needs all of Foundation, which is a fifth of a
-/// static binary.
+/// libyaml is bundled with the Yams package. Yams itself needs all of Foundation, which is a fifth
+/// of a static binary.
 final class YAMLEvents {
   enum Event {
     case streamStart
@@ -51,7 +51,7 @@ final class YAMLEvents {
     parser.deallocate()
   }
 
-  /// Copies the next bytes of the text, and returns their number.
+  /// Copies the next bytes of the text, and returns their count.
   private func fill(_ buffer: UnsafeMutableRawBufferPointer) -> Int {
     let length = min(buffer.count, text.bytes.count - offset)
     text.bytes[offset..<offset + length].withUnsafeBytes { buffer.copyMemory(from: $0) }
@@ -59,7 +59,7 @@ final class YAMLEvents {
     return length
   }
 
-  /// Returns the next event as libyaml has it, which the caller must delete.
+  /// Returns the next raw libyaml event, which the caller must delete.
   /// - Throws: `YAMLError` if the text is not YAML.
   func parse() throws(YAMLError) -> yaml_event_t {
     var event = yaml_event_t()

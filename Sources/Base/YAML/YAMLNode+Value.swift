@@ -18,7 +18,7 @@ extension YAMLNode {
     }
   }
 
-  /// The syntax for `value`, with its members sorted, so that equal values have equal texts.
+  /// Creates the node for `value`, with sorted members so that equal values serialize identically.
   package init(_ value: JSONValue) {
     switch value {
     case .null, .bool, .number, .largeInteger:

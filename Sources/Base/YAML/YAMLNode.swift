@@ -46,19 +46,19 @@ package struct YAMLNode: Sendable {
     return scalar.kind == .null
   }
 
-  /// The text of a single value.
+  /// The text of a scalar.
   package var text: String? {
     guard case .scalar(let scalar) = content else { return nil }
     return scalar.text
   }
 
-  /// The entries of a mapping; none for anything else.
+  /// The entries of a mapping; empty for other nodes.
   package var entries: [YAMLEntry] {
     guard case .mapping(let entries) = content else { return [] }
     return entries
   }
 
-  /// The items of a list; none for anything else.
+  /// The items of a list; empty for other nodes.
   package var items: [YAMLNode] {
     guard case .sequence(let items) = content else { return [] }
     return items
@@ -114,7 +114,7 @@ package struct YAMLEntry: Sendable {
   }
 }
 
-/// A single value as written.
+/// A scalar as written in the file.
 package struct YAMLScalar: Sendable {
   /// Its type in the core schema of YAML 1.2.
   package enum Kind: String, Sendable {
@@ -148,7 +148,7 @@ package struct YAMLScalar: Sendable {
   /// Whether the scalar has neither quotes nor a tag, so that YAML derives the type from the text.
   package var isPlain: Bool { style == .plain && tag == nil }
 
-  /// Whether its tag says that it is text.
+  /// Whether the scalar is tagged as a string.
   package var isTaggedAsText: Bool { tag == "!" || tag == "tag:yaml.org,2002:str" }
 
   /// YAML 1.2.2, section 10.3.2.

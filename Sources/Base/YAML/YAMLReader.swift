@@ -2,17 +2,17 @@
 
 import Values
 
-/// Reads the documents of a YAML or JSON text, one after the other.
+/// Reads the documents of a YAML or JSON text in sequence.
 ///
 /// It resolves aliases and merge keys. Its initializers check the syntax and the limits of the
-/// whole text, before any value takes memory.
+/// whole text before allocating any value.
 package struct YAMLReader: ~Copyable {
   private enum Rules {
-    /// A key that is given twice is an error.
+    /// Duplicate keys are an error.
     case strict
     case keepingDuplicates
-    /// Of two equal keys the later one counts, even if it is merged. `yes` and `0x10` are the keys
-    /// `true` and `16`.
+    /// For duplicate keys the last wins, even if it comes from a merge. `yes` and `0x10` are the
+    /// keys `true` and `16`.
     case kubectl
   }
 
@@ -22,7 +22,7 @@ package struct YAMLReader: ~Copyable {
 
   /// Creates a reader; `file` names the text in error messages.
   ///
-  /// A key that is given twice is an error, unless the caller looks for that itself.
+  /// Duplicate keys are an error, unless the caller detects them itself.
   package init(_ text: String, file: String, keepsDuplicates: Bool = false) throws(YAMLError) {
     try self.init(text, file, keepsDuplicates ? .keepingDuplicates : .strict, values: .values)
   }
@@ -41,7 +41,7 @@ package struct YAMLReader: ~Copyable {
     self.rules = rules
   }
 
-  /// Returns the only document of a text that is not empty; nil if it has none.
+  /// Returns the text's only non-empty document; nil if there is none.
   /// - Throws: `YAMLError`, also for characters that were pasted into the text by accident.
   package static func document(
     _ text: String,
@@ -163,7 +163,7 @@ package struct YAMLReader: ~Copyable {
     throw YAMLError(at: next.position, "a key must be plain text" + hint)
   }
 
-  /// Returns the mappings of `<<: *base` or `<<: [*one, *two]`, of which earlier ones win.
+  /// Returns the mappings of `<<: *base` or `<<: [*one, *two]`; earlier mappings take precedence.
   private static func merged(_ value: YAMLNode) throws(YAMLError) -> [[YAMLEntry]] {
     var mappings = [value]
     if case .sequence(let items) = value.content { mappings = items }

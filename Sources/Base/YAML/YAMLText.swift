@@ -8,7 +8,7 @@ struct YAMLText {
   let file: String
   /// The text in UTF-8.
   let bytes: [UInt8]
-  /// Whether the file itself lacks the last line break.
+  /// Whether the original file lacks a final newline.
   private let isUnended: Bool
 
   /// - Throws: `YAMLError` for a tag directive.
@@ -19,15 +19,16 @@ struct YAMLText {
     var directive: Int?
     bytes = text.withUTF8 { JSONStream.yaml($0) ?? Self.cleaned($0, directive: &directive) }
     if let directive {
-      // Each tag would repeat the directive's prefix without a limit. kubectl refuses them too.
+      // Each tag would repeat the directive's prefix without a limit. kubectl also rejects tag
+      // directives.
       let position = SourcePosition(file: file, line: directive, column: 1)
       throw YAMLError(at: position, "tag directives are not supported: remove this line")
     }
   }
 
-  /// Returns the text without the byte order marks of joined files, and finds a line with `%TAG`.
+  /// Strips the byte order marks of concatenated files, and finds any `%TAG` line.
   ///
-  /// Like kubectl, it treats `---#` as a separator, and ends the last line, which matters after
+  /// Like kubectl, it treats `---#` as a separator, and adds a final newline, which matters after
   /// `|`.
   private static func cleaned(
     _ text: UnsafeBufferPointer<UInt8>,
@@ -59,12 +60,12 @@ struct YAMLText {
 
   var start: SourcePosition { SourcePosition(file: file, line: 1, column: 1) }
 
-  /// Returns the position in the file for a mark of the parser, which counts from 0.
+  /// Converts a zero-based parser mark to a position in the file.
   func position(_ mark: yaml_mark_t) -> SourcePosition {
     SourcePosition(file: file, line: mark.line + 1, column: mark.column + 1)
   }
 
-  /// Returns the position for the mark of a fault, which can be on a line after the file's end.
+  /// Returns the position for an error's mark, which can be on a line past the end of the file.
   func position(ofFault mark: yaml_mark_t) -> SourcePosition {
     guard isUnended, mark.line > 0, mark.column == 0,
       mark.index >= bytes.count(where: { $0 & 0xC0 != 0x80 })
@@ -79,7 +80,7 @@ struct YAMLText {
     return SourcePosition(file: file, line: line, column: before.unicodeScalars.count + 1)
   }
 
-  /// Returns the characters of a line, or the beginning of a very long one.
+  /// Returns the characters of a line, truncated if the line is very long.
   func line(_ number: Int) -> [Unicode.Scalar] {
     let start = lineStart { line, _ in line == number }.offset
     let line = bytes[start...].prefix(4096).prefix { $0 != 0x0A }
@@ -103,7 +104,7 @@ struct YAMLText {
   }
 }
 
-/// A copy of a large text with a few replacements, which come in the order of the text.
+/// A copy of a large text with a few replacements, which are applied in text order.
 struct EditedCopy {
   private let text: UnsafeBufferPointer<UInt8>
   private var bytes: [UInt8] = []
@@ -111,7 +112,7 @@ struct EditedCopy {
 
   init(of text: UnsafeBufferPointer<UInt8>) {
     self.text = text
-    // Growing by the last line break would copy everything once more.
+    // Reallocating for the final newline would copy the whole text again.
     bytes.reserveCapacity(text.count + 1)
   }
 

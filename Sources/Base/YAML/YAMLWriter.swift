@@ -4,9 +4,9 @@ import CYaml
 
 /// Writes a document as YAML, each part in its own style.
 package enum YAMLWriter {
-  /// Returns the text of a document; nil if there is no memory for it.
+  /// Serializes a document; returns nil if memory runs out.
   ///
-  /// Characters that are not ASCII are escaped, so that a terminal shows all that is there.
+  /// Non-ASCII characters are escaped, so that all of them are visible in a terminal.
   package static func text(of node: YAMLNode) -> String? {
     var bytes: [UInt8] = []
     let isComplete = withUnsafeMutablePointer(to: &bytes) { output in
@@ -34,7 +34,7 @@ package enum YAMLWriter {
     return isComplete ? String(decoding: bytes, as: UTF8.self) : nil
   }
 
-  /// Returns false if there is no memory, as do the functions of libyaml.
+  /// Returns false if memory runs out, like libyaml's functions.
   private static func write(_ node: YAMLNode, _ emitter: inout yaml_emitter_t) -> Bool {
     switch node.content {
     case .scalar(let scalar): write(scalar, &emitter)

@@ -19,7 +19,7 @@ package struct Catalog: Sendable {
   /// The minors that the data covers.
   package var supported: ClosedRange<Minor> { Minor(1, 11)...newest.minor }
 
-  /// The minors that Kubewright installs: also those of the next two years.
+  /// The minors that Kubewright installs, including the minors of the next two years.
   ///
   /// Hosts get the configuration of the newest known minor, if the binaries accept it.
   package var installable: ClosedRange<Minor> {

@@ -12,7 +12,7 @@ package enum SettingNames: Sendable, Hashable {
   /// Feature gates, which all Kubernetes components share.
   case featureGates
 
-  /// Why a minor does not have a name.
+  /// Why a setting does not exist in a minor.
   package enum MissingReason: Sendable, Equatable {
     /// This minor is the first without the setting.
     case removed(in: Minor)
@@ -36,7 +36,7 @@ package enum SettingNames: Sendable, Hashable {
     return nil
   }
 
-  /// Whether the catalog has all names of `minor`; if not, an unknown name may be right.
+  /// Whether the catalog lists all names for `minor`; if not, an unknown name may still be valid.
   package func areComplete(at minor: Minor) -> Bool {
     switch self {
     case .flags, .fields: Catalog.standard.supported.contains(minor)

@@ -11,9 +11,9 @@ package enum SettingType: String, Sendable {
   case duration
   /// A Kubernetes quantity string, usually a bare number.
   case quantity
-  /// Text with a quantity of bytes.
+  /// A string with a byte quantity.
   case size
-  /// Text with a quantity or a percentage.
+  /// A string with a quantity or a percentage.
   case threshold
   case text
   case list

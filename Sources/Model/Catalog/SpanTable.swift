@@ -25,9 +25,9 @@ package struct FlagRecord: Sendable, Equatable {
 ///
 ///     insecure-port -1.23 !1.10 # 1.24 release notes, PR #106859
 ///
-/// The name; the range `first-last`, where an open end means before the oldest or after the newest
-/// minor of the catalog; `!` and the minor that deprecated it; `#` and its source. A line that
-/// begins with `#` has the source of the lines below it that name none.
+/// Each line has: the name; the range `first-last`, where an open end means before the oldest or
+/// after the newest minor of the catalog; `!` and the minor that deprecated it; `#` and its source.
+/// A line that begins with `#` gives the default source for the lines below it.
 ///
 /// For a new minor: run each binary with `--help` (the test against real binaries shows the
 /// differences both ways), add a line for each flag that is new, and close the ranges of those that
@@ -123,7 +123,7 @@ struct SpanTable: Sendable {
   }
 
   private static func minor(_ text: Bytes) -> Minor? {
-    // Kubernetes has the major 1, and etcd 3.
+    // Kubernetes has major version 1, and etcd has major version 3.
     guard let major = [1, 3].first(where: { text.starts(with: "\($0).".utf8) }),
       (3...4).contains(text.count),
       text.dropFirst(2).allSatisfy({ (UInt8(ascii: "0")...UInt8(ascii: "9")).contains($0) })

@@ -5,7 +5,7 @@ package import Spec
 package import Values
 import YAML
 
-/// The spec for the cluster that the files of another installer describe.
+/// A spec converted from another installer's configuration files.
 package struct Conversion: Sendable {
   /// The user's choices, which override the input file.
   package struct Choices: Sendable {
@@ -25,7 +25,7 @@ package struct Conversion: Sendable {
 
   /// The content of cluster.yaml; it has errors if the file lacks required settings.
   package let text: String
-  /// The texts of the new files that the spec names, by name.
+  /// The contents of the new files that the spec references, by name.
   package let files: [String: String]
   /// The names of the files that may hold secrets.
   package let privateFiles: [String]
@@ -163,7 +163,7 @@ package struct Conversion: Sendable {
     draft.remark(source ?? root, "the spec needs an exact release, and has \(release): check it")
   }
 
-  /// Returns a text as a name of lower-case letters, digits and dashes.
+  /// Normalizes a string to a name of lower-case letters, digits and dashes.
   static func label(_ text: String) -> String {
     let words = text.lowercased().split { !$0.isASCII || !$0.isLetter && !$0.isNumber }
     return words.isEmpty ? "unnamed" : words.joined(separator: "-")

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A flag of a component, wherever an installer keeps it.
+/// A component flag, regardless of where an installer stores it.
 struct Flag {
   /// The flag's name, without dashes.
   let name: String
@@ -8,7 +8,7 @@ struct Flag {
   /// The input leaf that represents only this flag.
   let source: Source
 
-  /// The parts of a value with commas.
+  /// The parts of a comma-separated value.
   var list: [String] { value.split(separator: ",").map { String($0.trimmingPrefix(" ")) } }
 
   /// The parts of a value like `a=1,b=2`.

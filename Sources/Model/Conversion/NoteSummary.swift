@@ -10,7 +10,7 @@ struct NoteSummary {
   private let routine: [Diagnostic]
   private let topics: [String]
 
-  /// The most hosts or items for which a warning lists the same key; the rest are only counted.
+  /// The maximum number of hosts or items that a warning lists for one key; the rest are counted.
   private static let mostRepeats: Int = 5
 
   /// `topics` has a short label for each routine message.
@@ -28,7 +28,7 @@ struct NoteSummary {
     self.topics = notes.compactMap(topic).distinct
   }
 
-  /// The important notes for a terminal, with one line for a note that many files have.
+  /// The important notes for a terminal; a note that many files share gets one line.
   var condensed: [Diagnostic] {
     var same: [String: [Diagnostic]] = Dictionary(grouping: important, by: \.explanation)
     return important.compactMap { note -> Diagnostic? in
@@ -72,7 +72,7 @@ struct NoteSummary {
     var kinds: [String] = []
     var groups: [String: [Diagnostic]] = [:]
     for var note in notes {
-      // Ansible's names have underscores, which key paths write in brackets.
+      // Ansible names contain underscores, so key paths put them in brackets.
       let dotted = note.keyPath.replacing(bracketed) { match -> String in ".\(match.1)" }
       note.keyPath = String(dotted.trimmingPrefix("."))
       let message: String =

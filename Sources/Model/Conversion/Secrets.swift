@@ -4,9 +4,9 @@ import Spec
 import Values
 import YAML
 
-/// Keeps passwords out of the spec and the notes, also where no tool expects one.
+/// Keeps passwords out of the spec and the notes, even in fields where no tool expects a password.
 enum Secrets {
-  /// Returns a text without the credentials in its URLs.
+  /// Strips the credentials from the URLs in a string.
   static func hiding(_ text: String) -> String {
     guard text.contains("@") else { return text }
     return text.replacing(#/://[^/\s]+@/#, with: "://\(Redactor.mark)@")
@@ -15,7 +15,7 @@ enum Secrets {
   static func isSecret(_ value: JSONValue, at path: SpecPath) -> Bool {
     let text = value.flow
     if text.contains("PRIVATE KEY") || hiding(text) != text { return true }
-    // These headers are the credentials for the URL of static pods.
+    // These headers are the credentials for the static pod URL.
     if path.steps.contains(.key("manifest-url-header")) { return true }
     if path.steps.contains(.key("staticPodURLHeader")) { return true }
     guard value.bool == nil,

@@ -6,7 +6,7 @@ import YAML
 
 /// A value in the file of another installer.
 struct Source {
-  /// The number of its document among those of all files.
+  /// The index of its document, counted across all files.
   let document: Int
   let path: SpecPath
   let node: YAMLNode
@@ -25,7 +25,7 @@ struct Source {
 
   var id: ID { ID(document: document, path: path, part: part) }
 
-  /// Whether the value holds nothing but nulls, and empty texts, lists and mappings.
+  /// Whether the value contains only nulls, and empty strings, lists and mappings.
   var isEmpty: Bool { leaves.allSatisfy { $0.text == nil } }
 
   var text: String? { node.isNull || node.text == "" ? nil : node.text }
@@ -39,7 +39,7 @@ struct Source {
     Self(document: document, path: path[entry.key], node: entry.value, position: entry.keyPosition)
   }
 
-  /// The items of a list; a single value counts as one.
+  /// The items of a list; a scalar counts as a list of one item.
   var items: [Self] {
     guard text == nil else { return [self] }
     return node.items.enumerated().map {
@@ -49,7 +49,7 @@ struct Source {
 
   var children: [Self] { node.text == nil ? items + members.map(\.value) : [] }
 
-  /// The single values, empty lists and empty mappings in it.
+  /// The scalars, empty lists and empty mappings in this value.
   var leaves: [Self] {
     let children = children
     return children.isEmpty ? [self] : children.flatMap(\.leaves)

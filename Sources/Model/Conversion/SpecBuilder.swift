@@ -3,7 +3,7 @@
 import Spec
 import Values
 
-/// Builds the keys below `spec` from single values, and finds the values that an error is about.
+/// Builds the keys below `spec` from individual values, and traces errors back to those values.
 struct SpecBuilder {
   /// A value that changes in place, because a `JSONValue` would be copied for each change.
   private final class Part {
@@ -31,7 +31,7 @@ struct SpecBuilder {
       }
     }
 
-    /// Returns a member or an item, which it adds if necessary.
+    /// Returns a member or an item, and adds it if necessary.
     func inner(_ step: SpecPath.Step) -> Part {
       if let whole {
         keys = whole.entries.map(\.key)
@@ -64,7 +64,7 @@ struct SpecBuilder {
 
   var spec: JSONValue { root.value }
 
-  /// Sets a value, or adds an item unless its list has it.
+  /// Sets a value, or appends an item unless its list already contains it.
   mutating func put(_ value: JSONValue, at path: SpecPath, isItem: Bool) {
     var place: SpecPath = path
     if isItem {

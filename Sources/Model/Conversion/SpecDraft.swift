@@ -132,14 +132,14 @@ struct SpecDraft {
     slotsOfPaths[path]?.last.flatMap { slots[$0].last?.value }
   }
 
-  /// The path of the first entry of `charts` that is free.
+  /// The path of the first unused entry of `charts`.
   var nextChart: SpecPath {
     var index: Int = 0
     while has(SpecPath("charts")[index]["name"]) { index += 1 }
     return SpecPath("charts")[index]
   }
 
-  /// Whether the value at this path comes from the files.
+  /// Whether the value at this path comes from the input files.
   func hasSource(_ path: SpecPath) -> Bool {
     (slotsOfPaths[path] ?? []).contains { slots[$0].contains { !$0.sources.isEmpty } }
   }
@@ -219,7 +219,7 @@ struct SpecDraft {
     for leaf in source?.leaves ?? [] { same(leaf, as: "", [], [:]) }
   }
 
-  // MARK: Named in a warning
+  // MARK: Reported in a warning
 
   /// Records why the leaf values of `source` are omitted, unless an earlier or later call handles
   /// them.

@@ -3,7 +3,7 @@
 import Values
 import YAML
 
-/// Writes a converted spec as a person would: short, and without repetition.
+/// Formats a converted spec concisely, without repetition.
 enum SpecText {
   private static let width = 100
 

@@ -16,7 +16,7 @@ protocol Tool {
   /// `documents` are those of all files, in their order; `position.file` is the path of each.
   init(documents: [Source], files: [InputFile]) throws
 
-  /// The cluster's name and the release of Kubernetes, which `Conversion` carries over.
+  /// The cluster's name and the Kubernetes release, which `Conversion` carries over.
   var name: Source? { get }
   var version: Source? { get }
 
@@ -59,7 +59,7 @@ package struct InputFile: Sendable {
     pathInDirectory == nil || [".yaml", ".yml", ".json"].contains { path.hasSuffix($0) }
   }
 
-  /// Whether the file looks like INI or TOML, so that an error of the YAML parser would mislead.
+  /// Whether the file looks like INI or TOML, so that a YAML parse error would be misleading.
   var hasAnotherSyntax: Bool {
     ![".yaml", ".yml", ".json"].contains { path.hasSuffix($0) }
       && text.contains(/(?m)^(?:\[[\w.:"-]+\]\s*$|[\w.-]+ *=)/)

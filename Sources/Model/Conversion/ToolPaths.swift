@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The directories of other installers, which hosts of Kubewright do not have.
+/// Other installers' directories, which do not exist on Kubewright hosts.
 ///
 /// Sources: k0s, docs/storage.md and docs/runtime.md; k3s and RKE2, "Advanced Options".
 enum ToolPaths {

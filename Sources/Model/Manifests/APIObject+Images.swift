@@ -3,7 +3,7 @@
 import Values
 
 extension APIObject {
-  /// The value of each field `image`, at any depth, so that custom resources count too.
+  /// The values of all `image` fields at any depth, which covers custom resources too.
   package var images: [String] { Self.images(in: content) }
 
   private static func images(in value: JSONValue) -> [String] {

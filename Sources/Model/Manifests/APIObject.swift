@@ -8,7 +8,7 @@ package struct APIObject: Sendable, Equatable {
   package var content: JSONValue
   /// Why the object is needed, for `plan --why`.
   package var reason: String
-  /// Its place in a manifest; nil if it does not come from a file.
+  /// Its position in a manifest; nil if it does not come from a file.
   package var text: ManifestText?
   /// The secrets that a chart has generated and that the object may contain, which plans must not
   /// show.
@@ -63,7 +63,7 @@ package struct APIObject: Sendable, Equatable {
     return object
   }
 
-  /// Equal for two descriptions of the same object, in any version of its kind.
+  /// A key that identifies the object across all API versions of its kind.
   package var identity: String { "\(groupKind) \(namespace ?? "default") \(name)" }
 
   /// Returns a failure that names the object, and its place in the manifest if it has one.

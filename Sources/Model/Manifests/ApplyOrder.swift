@@ -22,7 +22,7 @@ package enum ApplyOrder {
       .map(\.element)
   }
 
-  /// Returns the kinds in the order of deletion: a webhook without its pods could block the others.
+  /// Returns the kinds in deletion order: a webhook without its pods could block other deletions.
   package static func forRemoval(_ kinds: [GroupKind]) -> [GroupKind] {
     kinds.filter { last.contains($0.kind) } + kinds.filter { !last.contains($0.kind) }
   }
@@ -47,7 +47,7 @@ package enum ApplyOrder {
 }
 
 extension APIObject {
-  /// Whether its group is one of Kubernetes' own.
+  /// Whether its API group is built into Kubernetes.
   fileprivate var isBuiltIn: Bool {
     let group = groupKind.group
     return !group.contains(".") || group.hasSuffix(".k8s.io")

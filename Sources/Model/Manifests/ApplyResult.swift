@@ -22,7 +22,7 @@ package enum ApplyResult: Sendable, Equatable {
     package var message: String
     /// The invalid field, if the API server names one: `spec.replicas`.
     package var field: String?
-    /// Whether the object does not fit the schema of its kind, for example by an unknown field.
+    /// Whether the object violates the schema of its kind, for example with an unknown field.
     package var breaksSchema: Bool
 
     package init(status: Int, message: String, field: String? = nil, breaksSchema: Bool = false) {

@@ -6,7 +6,7 @@ package import Values
 package enum DrainAnnotation {
   package static let key = "kubewright/drained"
 
-  /// Whether a node has the mark, and nobody has uncordoned it since.
+  /// Whether a node has the annotation, and has not been uncordoned since.
   package static func cordons(_ node: JSONValue) -> Bool {
     node["spec"]?["unschedulable"]?.bool == true && node["metadata"]?["annotations"]?[key] != nil
   }

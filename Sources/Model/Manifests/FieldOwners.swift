@@ -42,7 +42,7 @@ package struct FieldOwners: Sendable {
     }.map(\.manager)
   }
 
-  /// Returns the other managers that have lost fields in `after`.
+  /// Returns the other managers that no longer own some of their fields in `after`.
   package func overwritten(in after: Self) -> [String] {
     let losers: [String] = entries.filter { entry in
       !after.entries.contains { $0.manager == entry.manager && $0.fields == entry.fields }

@@ -2,11 +2,11 @@
 
 import Values
 
-/// Helm's annotations, which the objects of charts and the output of `helm template` have.
+/// Helm's annotations on chart objects and on the output of `helm template`.
 ///
 /// Source: pkg/release/v1/util/manifest_sorter.go and pkg/action/validate.go of Helm.
 extension APIObject {
-  /// The events of a chart that is being installed or upgraded; `crd-install` is of Helm 2.
+  /// The hook events of an installation or upgrade; `crd-install` comes from Helm 2.
   private static let installEvents: Set<String> = [
     "crd-install", "pre-install", "post-install", "pre-upgrade", "post-upgrade",
   ]
@@ -30,7 +30,7 @@ extension APIObject {
       && !groupKind.holdsOthersData
   }
 
-  /// Kubewright's annotation for a Secret whose first values a chart has generated.
+  /// Kubewright's annotation for a Secret whose initial values a chart generated.
   package static let generatedKey = "kubewright/generated"
 
   package var isSecret: Bool { groupKind == GroupKind("Secret") }
@@ -43,7 +43,7 @@ extension APIObject {
     annotated(Dictionary(uniqueKeysWithValues: zip(Self.releaseKeys, [namespace, release])))
   }
 
-  /// Returns the words of an annotation that is a list with commas, in lower case.
+  /// Returns the items of a comma-separated annotation, in lower case.
   package func words(of annotation: String) -> [String] {
     (content["metadata"]?["annotations"]?[annotation]?.string ?? "")
       .split { $0 == "," || $0.isWhitespace }.map { $0.lowercased() }

@@ -2,7 +2,7 @@
 
 package import Values
 
-/// The content with which each Job of the manifests has been started.
+/// Records the content that each Job in the manifests was started with.
 ///
 /// Kubernetes deletes finished Jobs that have `ttlSecondsAfterFinished`, so the Job itself cannot
 /// record that it ran. The record is in the data of the ApplySet's ConfigMap, where all operators
@@ -30,7 +30,7 @@ package struct JobRuns: Sendable {
     return digest == Self.digest(of: object) ? .sameContent : .otherContent
   }
 
-  /// Returns the merge patch of the ConfigMap that records a Job; nil for other objects.
+  /// Returns the ConfigMap merge patch that records a Job; nil for other objects.
   package static func patch(recording object: APIObject) -> JSONValue? {
     key(of: object).map { ["data": .object([$0: digest(of: object)])] }
   }

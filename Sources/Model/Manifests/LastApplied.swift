@@ -7,7 +7,7 @@ package import Values
 /// Without it, a merge patch could not tell removed fields from fields that others set.
 package enum LastApplied {
   static let annotation = "kubectl.kubernetes.io/last-applied-configuration"
-  /// All annotations of an object together may have 256 KiB.
+  /// An object's annotations are limited to 256 KiB in total.
   private static let limit = 200_000
 
   /// Returns the object with this annotation, or unchanged if it is too large.
@@ -95,7 +95,7 @@ package enum LastApplied {
 }
 
 extension JSONValue {
-  /// Returns both patches in one; members of `other` win.
+  /// Combines both patches; members of `other` take precedence.
   fileprivate func merged(with other: JSONValue) -> JSONValue {
     guard case .object(let own, _) = self, case .object(let more, _) = other else { return other }
     return .object(own.merging(more) { $0.merged(with: $1) })

@@ -64,7 +64,7 @@ package enum ManifestReader {
           && members.allSatisfy({ $0["apiVersion"] != nil && $0["metadata"] != nil })
     else { return [node] }
     return members.flatMap { member -> [YAMLNode] in
-      // The API server leaves the kind out in a `ConfigMapList`.
+      // The API server omits the kind from the items of a `ConfigMapList`.
       guard kind != "List", !member.entries.isEmpty, member["kind"] == nil,
         member["apiVersion"] == nil
       else { return items(of: member) }
@@ -134,7 +134,7 @@ package enum ManifestReader {
       && !text.hasPrefix("/") && !text.hasSuffix("/") && !text.contains("..")
   }
 
-  /// Whether a name is valid in an API path; roles and their bindings have `:` and `@`.
+  /// Whether a name is valid in an API path; role and binding names may contain `:` and `@`.
   private static func isPathSegment(_ text: String) -> Bool {
     !text.isEmpty && text.utf8.count <= 253 && text != "." && text != ".."
       && text.utf8.allSatisfy { $0.isNameByte || ":@+=,~".utf8.contains($0) }

@@ -3,7 +3,7 @@
 import Values
 import YAML
 
-/// The lines of an object and its fields in a manifest.
+/// The line numbers of an object and its fields in a manifest.
 package struct ManifestText: Sendable, Equatable {
   package let file: String
   private let lines: Lines
@@ -24,7 +24,7 @@ package struct ManifestText: Sendable, Equatable {
   func line(of field: String) -> Int { lines.find(field[...]).line }
 }
 
-/// The line of a value, and those of its parts.
+/// The line numbers of a value and its children.
 private struct Lines: Sendable, Equatable {
   let line: Int
   /// The keys of a mapping, in the order of `parts`.

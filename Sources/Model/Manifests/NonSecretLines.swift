@@ -52,7 +52,7 @@ package struct NonSecretLines: Sendable, Equatable {
     Self.all(in: object, at: []).filter { !shows($0) }.map { Sensitive(String($0.text)) }
   }
 
-  /// Returns a text or a number with the result of `word` for each line that is not public.
+  /// Returns a string or number with each non-public line replaced by the result of `word`.
   func hiding(_ value: JSONValue, at path: [String], as word: (Substring) -> String) -> JSONValue {
     guard let text = value.scalarText else { return value }
     let shown = text.split(separator: "\n", omittingEmptySubsequences: false)

@@ -72,7 +72,7 @@ struct ObjectMask {
     var new = pair.new?.object ?? [:]
     let whole = pair.new ?? pair.old ?? .null
     for key in Set(old.keys).union(new.keys) {
-      // Other clients may have put anything into the fields that the spec leaves alone.
+      // Other clients may have put anything into the fields that the spec does not set.
       let isForeign = wanted?[key] == nil && old[key] == new[key] && key != "name"
       let masked: Pair =
         isForeign
@@ -195,12 +195,12 @@ extension JSONValue {
       }
   }
 
-  /// The name of a member; that of the variable for the `value` of an environment variable.
+  /// The name of a member; for the `value` of an environment variable, the variable's name.
   func name(of key: String) -> String {
     key == "value" ? self["name"]?.string ?? key : key
   }
 
-  /// A text or a number.
+  /// The text of a string or a number.
   var scalarText: String? {
     switch self {
     case .number, .largeInteger: String(decoding: encoded, as: UTF8.self)

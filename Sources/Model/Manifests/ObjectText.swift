@@ -30,7 +30,7 @@ package enum ObjectText {
     return .object(members)
   }
 
-  /// Removes the label of the ApplySet, which every object has.
+  /// Removes the ApplySet label, which every object has.
   package static func withoutSetLabel(_ object: JSONValue) -> JSONValue {
     var members = object.object
     var metadata = object["metadata"]?.object ?? [:]
@@ -73,7 +73,7 @@ package enum ObjectText {
 
   /// Returns the object as YAML with sorted keys.
   package static func yaml(_ object: JSONValue) -> String {
-    // Without memory for YAML, Swift's description can still be compared.
+    // If YAML serialization runs out of memory, Swift's description can still be compared.
     YAMLWriter.text(of: YAMLNode(object)) ?? String(describing: object)
   }
 }

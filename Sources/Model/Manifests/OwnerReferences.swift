@@ -26,7 +26,7 @@ extension APIObject {
       && claims(of: ordinals).contains(claim.name)
   }
 
-  /// Returns the names of the claims that a StatefulSet deletes when it changes into `other`.
+  /// Returns the names of the claims that a StatefulSet deletes when it is updated to `other`.
   package func lostClaims(becoming other: APIObject) -> [String] {
     guard other.deletesClaims("whenScaled") else { return [] }
     let staying = other.ordinals
@@ -38,7 +38,7 @@ extension APIObject {
       && content["spec"]?["persistentVolumeClaimRetentionPolicy"]?[event]?.string == "Delete"
   }
 
-  /// The StatefulSet's pod ordinals, up to the most pods that a cluster supports.
+  /// The StatefulSet's pod ordinals, capped at the maximum number of pods in a cluster.
   private var ordinals: Range<Int> {
     let start = Int(Int32(clamping: content["spec"]?["ordinals"]?["start"]?.integer ?? 0))
     let count = content["spec"]?["replicas"]?.integer ?? 1

@@ -4,7 +4,7 @@ package import Values
 
 /// How much of an object belongs to Kubewright, which decides what happens when it leaves the spec.
 ///
-/// The first apply records it in an annotation, and later ones keep it.
+/// The first apply records it in an annotation, and later applies keep it.
 package enum Ownership: String, Sendable {
   /// Kubewright has created the object, or taken it over as an add-on or as a part of a Helm release.
   case object
@@ -13,18 +13,18 @@ package enum Ownership: String, Sendable {
 
   static let annotation: String = "kubewright.io/owns"
 
-  /// Returns nil for an object from before this record existed.
+  /// Returns nil for an object that predates the ownership annotation.
   package init?(recordedIn live: JSONValue) {
     self.init(rawValue: live["metadata"]?["annotations"]?[Self.annotation]?.string ?? "")
   }
 
   /// Whether Kubewright has applied a live object.
   ///
-  /// Users copy objects with their labels, and a controller copies Service labels to Endpoints. A
-  /// restart of pods makes Kubewright a manager of other objects too, but not of this label.
+  /// Users copy objects with their labels, and a controller copies Service labels to Endpoints.
+  /// Restarting pods makes Kubewright a field manager of other objects too, but not of this label.
   package static func isApplied(_ live: JSONValue) -> Bool {
     let owners: FieldOwners = FieldOwners(of: live)
-    // API servers before 1.18 do not say who has written a field.
+    // API servers before 1.18 do not record field managers.
     guard !owners.managers.isEmpty else { return APIObject(live, reason: "").isMember }
     return owners["metadata"]["labels"][ApplySet.memberLabel].managers.contains(ApplySet.manager)
   }
@@ -34,7 +34,7 @@ extension APIObject {
   /// Whether the object has the label of the ApplySet.
   package var isMember: Bool { content["metadata"]?["labels"]?[ApplySet.memberLabel] != nil }
 
-  /// Returns the content with the record of its ownership; `present` is the live object.
+  /// Returns the content with its ownership annotation; `present` is the live object.
   package func recordingOwnership(of present: JSONValue?) -> JSONValue {
     guard isMember else { return content }
     var ownership: Ownership? = .object

@@ -2,9 +2,9 @@
 
 package import Values
 
-/// The paths in errors of server-side apply, which name the items of lists by their keys.
+/// The field paths in server-side apply errors, which identify list items by their keys.
 package enum SchemaPath {
-  /// Returns the field of `object` at the start of `text`, as far as the object has it.
+  /// Returns the longest prefix of the field path at the start of `text` that exists in `object`.
   ///
   /// `.spec.containers[name="web"].imag: …` becomes `spec.containers[0].imag`.
   package static func field(at text: Substring, in object: JSONValue) -> String {
@@ -25,7 +25,7 @@ package enum SchemaPath {
     var rest: Substring
   }
 
-  /// Keys of labels and files have dots, so the longest key wins.
+  /// Label keys and file names contain dots, so the longest key wins.
   private static func member(at text: Substring, of value: JSONValue) -> Step? {
     value.object.filter { text.hasPrefix(".\($0.key)") }
       .map { Step(name: ".\($0.key)", value: $0.value, rest: text.dropFirst($0.key.count + 1)) }

@@ -13,8 +13,8 @@ import Foundation
 
 /// The phase of a CA rotation.
 ///
-/// During a rotation, all components trust both CAs, so that certificates can change one after the
-/// other.
+/// During a rotation, all components trust both CAs, so that certificates can be replaced one at a
+/// time.
 package enum RotationPhase: Sendable, Equatable {
   case none
   /// A new CA is trusted, and the old one signs.
@@ -29,7 +29,7 @@ extension PKIPath {
     "authorities/\(name.rawValue).next.\(type)"
   }
 
-  /// The CA that signed before, and is still trusted.
+  /// The previous signing CA, which is still trusted.
   static func old(_ name: AuthorityName, _ type: String) -> String {
     "authorities/\(name.rawValue).old.\(type)"
   }
@@ -144,9 +144,9 @@ extension PKIStore {
     return next.certificate
   }
 
-  /// Makes the new CA sign, and keeps the old one as trusted.
+  /// Switches signing to the new CA, and keeps trusting the old CA.
   ///
-  /// `draft` then makes new keys for all its leaves.
+  /// `draft` then generates new keys for all its leaf certificates.
   package func signWithNew(_ name: AuthorityName) throws {
     // The keys of user-provided CAs are not in the state directory.
     let hasKey = try files.read(PKIPath.key(name)) != nil

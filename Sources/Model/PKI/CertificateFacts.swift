@@ -17,7 +17,7 @@ package struct CertificateFacts: Sendable, Equatable {
   package var organizations: [String]
   /// Subject alternative names: `localhost`, `10.0.0.1`; other kinds start with their kind.
   package var names: [String]
-  /// The extended key usages that `LeafUsage` has.
+  /// The extended key usages, limited to those in `LeafUsage`.
   package var usages: Set<LeafUsage>
   /// Whether it may sign certificates.
   package var isAuthority: Bool

@@ -11,7 +11,7 @@ package struct ClusterSigner: Sendable {
   private let settings: PKISpec
   private let issuance: Issuance
 
-  /// Kubernetes raises shorter lifetimes to this many seconds.
+  /// The minimum lifetime in seconds; Kubernetes rounds shorter lifetimes up to it.
   private static let shortest = 600
 
   /// - Throws: `Failure` (`state`) if `bundle` lacks the key of the cluster's CA.
@@ -26,7 +26,7 @@ package struct ClusterSigner: Sendable {
     self.issuance = issuance
   }
 
-  /// Returns a new key with a client certificate, which expires with the CA at the latest.
+  /// Returns a new key with a client certificate, which expires no later than the CA.
   package func credential(of user: LeafSubject, hours: Int) throws -> Credential {
     let key = try SigningKey.generate(settings.algorithm)
     let usages = try LeafRequest.extensions(for: key.publicKey, usages: [.client], names: [])
@@ -36,7 +36,7 @@ package struct ClusterSigner: Sendable {
     )
   }
 
-  /// Returns for how many seconds the certificate for a request is valid.
+  /// Returns the certificate lifetime for a request, in seconds.
   package func lifetime(of request: SigningRequest.Content) -> Int {
     min(max(request.lifetime ?? .max, Self.shortest), settings.leafHours * 3600)
   }

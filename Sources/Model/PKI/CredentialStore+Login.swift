@@ -22,7 +22,7 @@ extension CredentialStore {
     return stored
   }
 
-  /// Returns nil if the stored certificate is not due, or if the CA cannot sign.
+  /// Returns nil if the stored certificate is not due for renewal, or if the CA cannot sign.
   package func renewedAdmin(of stored: PKIBundle, in cluster: ClusterSpec) async -> Credential? {
     guard let facts = stored.leaves[.admin]?.facts, LeafCheck.renewal(of: facts) <= Date(),
       let drafted = try? await draft(cluster: cluster).bundle,

@@ -58,7 +58,7 @@ package protocol CredentialStore: Sendable {
   /// Returns the keys and CAs available for a restore; nil if the backup is from another cluster.
   func heldKeys(withBackup directory: String?) throws -> AvailableKeys?
 
-  /// Gives these retired keys to the API servers again, until the next rotation.
+  /// Restores these retired keys to the API servers, until the next rotation.
   func recallEncryptionKeys(named names: Set<String>, withBackup directory: String?) throws
 }
 

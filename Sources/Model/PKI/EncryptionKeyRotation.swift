@@ -25,7 +25,7 @@ extension PKIStore {
   /// Returns the rotation's phase: API servers first decrypt with a new key, then also encrypt with
   /// it.
   ///
-  /// Old keys alone do not indicate a rotation, because a restore brings some back.
+  /// Old keys alone do not indicate a rotation, because a restore reactivates some old keys.
   package func encryptionKeyRotation() throws -> RotationPhase {
     if try !files.numbers(with: ".new").isEmpty { return .trusted }
     return access(files.absolute(PKIPath.changesSecrets), F_OK) == 0 ? .signing : .none

@@ -9,7 +9,7 @@ package import FoundationEssentials
 package import Foundation
 #endif
 
-/// A certificate that the user has made for a host, with its key.
+/// A user-provided host certificate, with its key.
 ///
 /// It identifies the host to services outside the cluster. For the cluster's own certificates, see
 /// `PKIStore`.
@@ -36,7 +36,7 @@ package struct HostCertificate: Sendable {
     guard let certificate = try? ParsedCertificate(pem: text) else {
       throw fault(
         "\(path) is not one certificate in PEM",
-        "leave only the host's own certificate in the file, without those of authorities"
+        "leave only the host's own certificate in the file, without CA certificates"
       )
     }
     guard let key = SigningKey(pem: secret) else {
@@ -48,7 +48,7 @@ package struct HostCertificate: Sendable {
     guard key.publicKey == certificate.certificate.publicKey else {
       throw fault(
         "\(path) belongs to another key than \(keyPath)",
-        "save the certificate and the key that belong together"
+        "save a matching certificate and key"
       )
     }
     let facts = try PKIParser.facts(of: certificate, path: path)

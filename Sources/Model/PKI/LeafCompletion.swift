@@ -146,7 +146,7 @@ extension PKIRun {
     )
   }
 
-  /// Makes the keys that are missing.
+  /// Generates the missing keys.
   private mutating func withKeys(_ leaves: [PendingLeaf]) async throws -> [KeyedLeaf] {
     let algorithm = cluster.pki.algorithm
     let keyed = try await leaves.concurrentMap {

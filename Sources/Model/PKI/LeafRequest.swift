@@ -6,7 +6,7 @@ package struct LeafRequest: Sendable, Equatable {
   /// The CA that signs it.
   package var authority: AuthorityName
   package var subject: LeafSubject
-  /// Subject alternative names without duplicates, in order; empty for a pure client.
+  /// Subject alternative names without duplicates, in order; empty for a client-only certificate.
   package var names: [SubjectName] = []
   package var usages: Set<LeafUsage>
   /// Whether a certificate that is reissued with new names keeps its previous names until its next

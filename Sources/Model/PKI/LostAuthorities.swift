@@ -102,7 +102,7 @@ extension PKIBundle {
       || servers.contains { borrowedLeaves.contains(.apiServer(host: $0)) }
   }
 
-  /// Lets hosts keep the `borrowed` certificates instead of the certificates of the new CAs.
+  /// Lets hosts keep the `borrowed` certificates instead of certificates from the new CAs.
   package mutating func borrow(_ borrowed: [LeafName: Credential]) {
     leaves.merge(borrowed) { $1 }
     borrowedLeaves = Set(borrowed.keys)
@@ -116,7 +116,7 @@ extension PKIBundle {
   }
 }
 
-/// The steps in which new CAs replace those whose keys are lost; each is safe to repeat.
+/// The steps that replace CAs whose keys are lost; each is idempotent.
 extension PKIStore {
   package func hasExpired(authority: String) -> Bool {
     let found: ParsedCertificate? = try? ParsedCertificate(pem: Array(authority.utf8))

@@ -27,7 +27,7 @@ package enum LeafName: Sendable, Hashable, Codable, CustomStringConvertible {
   case controllerManager(host: String)
   case scheduler(host: String)
   case kubeletServer(host: String)
-  /// The identity of the node, which its other services use too.
+  /// The node's identity, which the node's other services also use.
   case kubeletClient(host: String)
   case admin
   case metricsServer
@@ -72,11 +72,11 @@ package struct PKIBundle: Sendable, Equatable {
   /// The key pair that signs service account tokens; it belongs to no CA.
   package var serviceAccountPublicKey: String
   package var serviceAccountKey: Sensitive
-  /// The public keys whose tokens are valid too, while the key is replaced.
+  /// Additional public keys whose tokens are valid during a key rotation.
   package var otherTokenKeys: [String]
   /// The keys of the secrets encryption configuration, newest first.
   package var encryptionKeys: [EncryptionKey]
-  /// CA certificates that are trusted beside those of `authorities`, while a CA is replaced.
+  /// CA certificates that are trusted in addition to `authorities` during a CA rotation.
   package var otherAuthorities: [AuthorityName: [String]]
   /// The leaves that had expired before this run renewed them.
   package var expiredLeaves: Set<LeafName> = []
@@ -106,7 +106,8 @@ package struct PKIBundle: Sendable, Equatable {
     self.identity = identity
   }
 
-  /// Returns the CA certificates to trust in PEM; empty if there are none, which rendering reports.
+  /// Returns the trusted CA certificates in PEM; empty if there are none, which the renderer
+  /// reports.
   package func authority(_ name: AuthorityName) -> String {
     (authorities[name]?.certificate ?? "") + (otherAuthorities[name] ?? []).joined()
   }
@@ -126,7 +127,7 @@ package struct PKIBundle: Sendable, Equatable {
     return (credential.certificate, key)
   }
 
-  /// The public keys that verify service account tokens, the signing key's first.
+  /// The public keys that verify service account tokens, starting with the current signing key.
   package var tokenKeys: [String] { [serviceAccountPublicKey] + otherTokenKeys }
 
   /// The digest that identifies the cluster to its hosts; it survives CA rotations.

@@ -39,12 +39,12 @@ struct NewFile: Sendable, Equatable {
 
 /// Reads and writes the store's directory.
 ///
-/// A file gets its name after its content is on disk, so an interrupted run leaves no incomplete
-/// files except temporary ones.
+/// A file is renamed into place after its content is on disk, so an interrupted run leaves no
+/// incomplete files except temporary ones.
 struct PKIFiles: Sendable {
   let root: String
 
-  /// The limit for a file; keys and certificates are much smaller.
+  /// The file size limit; keys and certificates are much smaller.
   private static let largest = 65_536
 
   func absolute(_ path: String) -> String { path.isEmpty ? root : "\(root)/\(path)" }
@@ -60,7 +60,7 @@ struct PKIFiles: Sendable {
     try read(path).map { try SpecFile(stored: $0, path: path, what: "file").bytes }
   }
 
-  /// Reads any file of this machine in the same way.
+  /// Reads a regular file at any local path; returns nil if it does not exist.
   static func read(_ path: String) throws -> [UInt8]? {
     func failed(_ why: String) -> Failure {
       Failure(

@@ -72,7 +72,8 @@ struct PKIParser: Sendable {
   /// A key file may start with `NAME:`, which is how the keys of an adopted cluster keep their
   /// names.
   ///
-  /// A key that not all API servers know yet comes last, because they encrypt with the first key.
+  /// A key that some API servers do not have yet comes last, because they encrypt with the first
+  /// key.
   func encryptionKeys() throws -> [EncryptionKey] {
     let paths =
       try files.numbers(with: ".key").sorted(by: >).map { ($0, PKIPath.encryptionKey($0)) }

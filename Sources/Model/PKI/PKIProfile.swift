@@ -8,7 +8,7 @@ import Values
 /// They follow kubeadm (https://kubernetes.io/docs/setup/best-practices/certificates/), with fewer
 /// rights: only the operator is in `system:masters`, and each host has its own certificates.
 package enum PKIProfile {
-  /// Returns the leaves in the order of the hosts; those that belong to no host come last.
+  /// Returns the leaves in host order; leaves that belong to no host come last.
   package static func leaves(for cluster: ClusterSpec) -> [LeafRequest] {
     var leaves: [LeafRequest] = []
     for host in cluster.hosts {
@@ -114,7 +114,7 @@ package enum PKIProfile {
         usages: [.server],
         keepsNames: true
       ),
-      // RBAC grants this user the kubelets' API; kubeadm puts it into system:masters instead.
+      // RBAC grants this user access to the kubelet API; kubeadm uses system:masters instead.
       client(
         .apiServerKubeletClient(host: host.name),
         .cluster,

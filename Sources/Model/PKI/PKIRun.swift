@@ -67,7 +67,7 @@ struct PKIRun {
       let days = Int(end.timeIntervalSince(issuance.now()) / 86_400)
       guard days < AuthorityName.leastDays else { return nil }
       return
-        "the \(name.rawValue) CA expires in \(days) days, and then nothing in the cluster works; "
+        "the \(name.rawValue) CA expires in \(days) days, and then the cluster stops working; "
         + "`kubewright certs rotate-ca \(name.rawValue)` replaces it"
     }
   }
@@ -96,7 +96,7 @@ struct PKIRun {
 }
 
 extension SigningKey {
-  /// SubjectPublicKeyInfo PEM, ended by a line feed.
+  /// The SubjectPublicKeyInfo PEM, with a trailing newline.
   var publicKeyPEM: String {
     get throws { try publicKey.serializeAsPEM().pemString + "\n" }
   }

@@ -6,8 +6,8 @@ import X509
 
 /// The directory with a cluster's keys and certificates; existing keys are never replaced silently.
 ///
-/// A key is written before its certificate. Therefore the next run can finish an interrupted one,
-/// with every key and certificate that exists.
+/// A key is written before its certificate, so the next run can resume an interrupted run and reuse
+/// every existing key and certificate.
 package struct PKIStore: Sendable {
   let files: PKIFiles
   let issuance: Issuance
@@ -42,7 +42,7 @@ package struct PKIStore: Sendable {
 
   /// Removes certificates, so that `draft` issues new ones for the same keys.
   ///
-  /// Expired ones stay: `draft` replaces them too, and reports that they had expired.
+  /// Expired certificates are kept: `draft` replaces them too, and reports that they had expired.
   package func removeCertificates(_ leaves: [LeafName]) throws {
     let reading = PKIParser(files: files)
     let paths = leaves.map { PKIPath.certificate($0) }.filter { path in

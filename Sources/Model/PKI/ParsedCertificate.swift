@@ -6,7 +6,7 @@ import X509
 /// A certificate with its normalized PEM.
 struct ParsedCertificate: Sendable {
   let certificate: Certificate
-  /// One block that ends with a line feed, without other text.
+  /// A single PEM block with a trailing newline, without other text.
   let pem: String
 
   init(_ certificate: Certificate) throws {

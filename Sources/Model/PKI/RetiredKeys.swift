@@ -8,7 +8,7 @@ package struct AvailableKeys: Sendable, Equatable {
   package var active: Set<String>
   /// The names of the keys that a rotation has retired, or that only the backup has.
   package var retired: Set<String>
-  /// The digests of the certificates of present and previous CAs.
+  /// The certificate digests of current and previous CAs.
   package var authorities: Set<Digest>
 
   package init(active: Set<String>, retired: Set<String> = [], authorities: Set<Digest> = []) {
@@ -21,7 +21,7 @@ package struct AvailableKeys: Sendable, Equatable {
 extension PKIPath {
   static func retiredEncryptionKey(_ number: Int) -> String { "\(encryption)/key\(number).retired" }
 
-  /// The certificate of a CA that nothing trusts any more.
+  /// The certificate of a CA that is no longer trusted.
   static func retired(_ name: AuthorityName, _ certificate: Digest) -> String {
     "authorities/\(name.rawValue).retired-\(certificate.short).crt"
   }

@@ -12,7 +12,7 @@ struct SigningKey: Sendable {
   let key: Certificate.PrivateKey
   /// Stored, because deriving it from an elliptic curve key costs as much as a signature.
   let publicKey: Certificate.PublicKey
-  /// PKCS#8 PEM, ended by a line feed.
+  /// The PKCS#8 PEM, with a trailing newline.
   let pem: Sensitive
 
   private init(_ key: Certificate.PrivateKey, pkcs8: String) {

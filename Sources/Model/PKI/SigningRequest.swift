@@ -38,7 +38,7 @@ package struct SigningRequest: Sendable {
   /// The parts of a valid request that go into its certificate; nothing else is copied.
   package struct Content: Sendable {
     package let subject: LeafSubject
-    /// Seconds; nil for as long as the signer allows.
+    /// The lifetime in seconds; nil for the signer's maximum.
     let lifetime: Int?
     let publicKey: Certificate.PublicKey
     let alternativeNames: [GeneralName]
@@ -161,7 +161,7 @@ extension SigningRequest.Signer {
 }
 
 extension LeafSubject {
-  /// Whether a user or a group can have this name, and a terminal shows it as it is.
+  /// Whether the text is a valid user or group name that a terminal displays unchanged.
   package static func isName(_ text: String) -> Bool {
     !text.isEmpty && TerminalText.escape(text) == text && !text.contains("\t")
   }

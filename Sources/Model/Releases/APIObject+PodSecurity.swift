@@ -7,7 +7,7 @@ import Values
 extension APIObject {
   private static let controllers = ["Deployment.apps", "DaemonSet.apps", "StatefulSet.apps"]
 
-  /// Whether this namespace may refuse pods that `live` admits.
+  /// Whether this namespace may reject pods that `live` admits.
   ///
   /// Without a label, it has the cluster's level, which may be the strictest.
   package func mayRefusePods(of live: APIObject) -> Bool {
@@ -33,7 +33,8 @@ extension APIObject {
       return labelled("pod-security.kubernetes.io/enforce", level)
         .labelled("pod-security.kubernetes.io/warn", level)
     }
-    // A controller whose pods were refused pauses for up to 17 minutes, unless its object changes.
+    // A controller whose pods were rejected backs off for up to 17 minutes, unless its object
+    // changes.
     guard Self.controllers.contains(groupKind.description) else { return self }
     return annotated(["kubewright/pod-security": level])
   }

@@ -49,7 +49,7 @@ package struct ChartOrder: Sendable {
     place(ApplyOrder.sorted(rest.map { $0.isNamespace ? $0.withPodSecurity(of: specs) : $0 }))
   }
 
-  /// All objects in their order, without hooks.
+  /// All objects in apply order, without hooks.
   package var objects: [APIObject] {
     first + charts.flatMap { $0.release.definitions + $0.release.objects + $0.followers } + last
   }

@@ -8,7 +8,8 @@ package import Values
 /// The record is in the data of the ApplySet's ConfigMap, where all operators find it:
 /// `chart.NAMESPACE.NAME` is `install DIGEST` or `upgrade DIGEST`, and `upgrade unfinished` in
 /// between. `hooks.NAMESPACE.NAME` is the DIGEST whose `DeleteHooks` are stored, or `none`.
-/// `handover.NAMESPACE.NAME` is the tool that has yet to get some of the release's objects.
+/// `handover.NAMESPACE.NAME` is the tool to which some of the release's objects are still to be
+/// handed over.
 package struct ChartRecord: Sendable {
   package enum HookState: Sendable {
     /// An earlier version of Kubewright has completed the release.
@@ -50,7 +51,7 @@ package struct ChartRecord: Sendable {
     return ["data": .object([key(of: release.spec): unfinished])]
   }
 
-  /// Returns the merge patch of the ConfigMap that records a release as completed.
+  /// Returns the ConfigMap merge patch that records a release as completed.
   package static func patch(completing release: Release) -> JSONValue {
     let entry = "\(release.state.operation.rawValue) \(release.digest)"
     var data = [key(of: release.spec): JSONValue.string(entry)]
@@ -64,7 +65,7 @@ package struct ChartRecord: Sendable {
     return entry == Self.noHooks ? .absent : .stored
   }
 
-  /// Whether the stored delete hooks are those of this chart and these values.
+  /// Whether the stored delete hooks match this chart and these values.
   package func storesDeleteHooks(of release: Release) -> Bool {
     entries[Self.key(.hooks, of: release.spec)]?.string == "\(release.digest)"
   }
@@ -73,7 +74,8 @@ package struct ChartRecord: Sendable {
     ["data": .object([key(.hooks, of: release.spec): .string("\(release.digest)")])]
   }
 
-  /// Returns the merge patch that precedes delete hooks, in case the entry returns to the spec.
+  /// Returns the merge patch to apply before delete hooks, in case the chart is added back to the
+  /// spec.
   ///
   /// Adding the entry back counts as an upgrade while the release still has its objects, and as an
   /// installation afterwards.
@@ -88,7 +90,7 @@ package struct ChartRecord: Sendable {
     return ["data": .ordered(keys.map { (key: $0, value: .null) })]
   }
 
-  /// Returns the tool whose handover has begun and not ended.
+  /// Returns the target tool of an unfinished handover.
   package func successor(of chart: ChartSpec) -> ChartSpec.Manager? {
     entries[Self.key(.handover, of: chart)]?.string.flatMap { ChartSpec.Manager(rawValue: $0) }
   }

@@ -20,17 +20,17 @@ import Foundation
 /// * `pre-delete`, `post-delete`: the hooks; the key is removed when they have succeeded.
 /// * `objects`: the identities of the release's objects.
 /// * `passwords`, `generated`: the texts that plans and errors must hide.
-/// * `run`: a random ID, so that a removal never resumes the hooks of an abandoned one.
+/// * `run`: a random ID, so that a removal never resumes the hooks of an abandoned removal.
 package struct DeleteHooks: Sendable {
   package enum Event: String, Sendable, CaseIterable {
     case before = "pre-delete"
     case after = "post-delete"
 
-    /// The merge patch of the Secret after which the event's hooks do not run again.
+    /// The Secret merge patch that marks the event's hooks as done, so that they do not run again.
     package var completion: JSONValue { ["data": .object([rawValue: .null])] }
   }
 
-  /// The hooks that have yet to succeed, in their order.
+  /// The hooks that have not succeeded yet, in order.
   package private(set) var due: [Event: [Hook]] = [:]
   /// The identities of the release's objects, with its CRDs, which hooks often delete.
   package let objects: Set<String>

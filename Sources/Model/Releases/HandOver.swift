@@ -15,7 +15,7 @@ extension ChartSpec.Manager {
     }
   }
 
-  /// The name under which the API server records the fields that the tool applies.
+  /// The tool's field manager name in the API server.
   fileprivate var fieldManager: String {
     switch self {
     case .kubewright: ApplySet.manager
@@ -25,7 +25,7 @@ extension ChartSpec.Manager {
     }
   }
 
-  /// Returns the merge patch that gives this tool an object and all the fields that we have set.
+  /// Returns the merge patch that transfers an object, and all fields that we set, to this tool.
   ///
   /// Helm adopts only objects with its label, and refuses to change the fields of another manager.
   /// Source: helm/helm, pkg/action/validate.go.
@@ -49,10 +49,10 @@ extension ChartSpec.Manager {
 }
 
 extension APIObject {
-  /// Returns the tool that has taken over this live object, if it shows one.
+  /// Returns the tool that has taken over this live object, if the object indicates one.
   ///
-  /// Helm may adopt an object without changing it, so the time of its last revision of the release
-  /// decides. An object that we have applied since then is ours.
+  /// Helm may adopt an object without changing it, so the time of Helm's last release revision is
+  /// compared. An object that we have applied since then is ours.
   package func successor(helmRevisedAt revised: String?) -> ChartSpec.Manager? {
     let labels = content["metadata"]?["labels"]
     if ["helm", "kustomize"].contains(where: { labels?["\($0).toolkit.fluxcd.io/name"] != nil }) {
@@ -62,7 +62,7 @@ extension APIObject {
       return .argoCD
     }
     guard let revised else { return nil }
-    // API servers write all times in UTC and in one format, so their texts have the same order.
+    // API servers write all times in UTC and in one format, so they can be compared as strings.
     let applied = fields(of: .kubewright).compactMap { $0["time"]?.string }
     return applied.contains { $0 > revised } ? nil : .helm
   }

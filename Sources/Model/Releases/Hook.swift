@@ -43,7 +43,7 @@ package struct Hook: Sendable {
     return ["spec": ["ttlSecondsAfterFinished": seconds]]
   }
 
-  /// Whether an interrupted run has started `live`, and it may still succeed or has succeeded.
+  /// Whether an interrupted run started `live`, and the hook has succeeded or may still succeed.
   package func isContinued(by live: JSONValue) -> Bool {
     if case .failed = Progress(live) { return false }
     return live["metadata"]?["deletionTimestamp"] == nil

@@ -27,9 +27,9 @@ package struct KindDefinition: Sendable {
 
 /// Guesses which kinds are namespaced when no API server is available.
 ///
-/// A wrong guess only shows in plans: the API server ignores a namespace that a kind cannot have.
+/// A wrong guess affects only plans: the API server ignores the namespace of a cluster-scoped kind.
 package struct Scopes: Sendable {
-  /// Source: `kubectl api-resources --namespaced=false`, as far as charts have these kinds.
+  /// Source: `kubectl api-resources --namespaced=false`, limited to the kinds that charts use.
   private static let withoutNamespace: Set<String> = [
     "APIService", "CSIDriver", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition",
     "DeviceClass", "FlowSchema", "IngressClass", "MutatingAdmissionPolicy",

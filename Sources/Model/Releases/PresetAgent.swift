@@ -27,7 +27,7 @@ package struct PresetAgent: Sendable {
     )
   }
 
-  /// Returns why `live` is not of the new version yet; nil if it is, or if it shows none.
+  /// Returns why `live` is not at the new version yet; nil if it is, or if it reports no version.
   package func lag(of live: JSONValue) -> String? {
     guard let version, let found = Self.versions(live).compactMap(\.self).last,
       found != version

@@ -12,7 +12,7 @@ package struct Release: Sendable {
   }
 
   package enum State: Sendable, Equatable {
-    /// The chart is new, or it or its values have changed, or its last run did not finish.
+    /// The chart is new, the chart or its values have changed, or its last run did not finish.
     case due(Operation)
     case completed(Operation)
 
@@ -31,7 +31,8 @@ package struct Release: Sendable {
   package var warnings: [String] = []
   /// Whether the release is the pod network of a preset.
   package var isPodNetwork: Bool = false
-  /// The workload that its operator updates after this release; nil if no run waits for one.
+  /// The workload that the preset's operator updates after this release; nil if no run waits for
+  /// it.
   package var agent: PresetAgent?
   /// The namespaces among its templates.
   var namespaces: [APIObject]
@@ -43,7 +44,7 @@ package struct Release: Sendable {
   package let hooksAfter: [Hook]
   /// The hooks of installations and upgrades, due or not.
   private let hooks: [APIObject]
-  /// The hooks of its removal.
+  /// The release's delete hooks.
   package let deleteHooks: [APIObject]
 
   /// `rendered` has the objects of `crds/` and of the templates, with their namespaces.
@@ -80,13 +81,14 @@ package struct Release: Sendable {
 
   package var isDue: Bool { state == .due(state.operation) }
 
-  /// Whether the names of field managers decide which changes of its objects are drift.
+  /// Whether field manager names determine which changes to its objects count as drift.
   package var guessesOperators: Bool { !isDue && spec.ignoredFields == nil }
 
-  /// The objects that must run before its hooks and the next chart; the others follow at the end.
+  /// The objects that must be running before its hooks and the next chart; the rest are awaited
+  /// last.
   ///
-  /// For a pod network, these are the pods on the host's network. The others may need a later
-  /// chart, such as the cloud controller that removes the taint of new nodes.
+  /// For a pod network, these are the host network pods. The other pods may need a later chart,
+  /// such as the cloud controller that removes the taint of new nodes.
   package var awaitedFirst: [APIObject] {
     guard isPodNetwork else { return objects }
     return objects.filter { $0.content["spec"]?["template"]?["spec"]?["hostNetwork"] == true }

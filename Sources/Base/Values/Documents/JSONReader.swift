@@ -6,7 +6,7 @@ extension JSONValue {
     parse(bytes, without: [])
   }
 
-  /// Like `parse`, but leaves out the arrays at the path of `keys`, which passes through arrays.
+  /// Like `parse`, but skips the arrays at the key path `keys`, which also descends into arrays.
   ///
   /// It only counts their brackets, which is much faster than reading them.
   package static func parse(_ bytes: [UInt8], without keys: [String]) -> JSONValue? {
@@ -14,12 +14,12 @@ extension JSONValue {
     return reader.whole()
   }
 
-  /// Returns the offset of the first byte that is not JSON; nil if the bytes are JSON.
+  /// Returns the offset of the first syntax error; nil if the bytes are valid JSON.
   package static func offsetOfFault(in bytes: [UInt8]) -> Int? {
     var reader: JSONReader = JSONReader(bytes, unwanted: [])
     guard reader.whole() == nil else { return nil }
     let end: Int = min(reader.position, bytes.count)
-    // A trailing comma shows only at the bracket after it.
+    // A trailing comma is detected only at the next bracket.
     guard end < bytes.count, "]}".utf8.contains(bytes[end]),
       let last = bytes[..<end].lastIndex(where: { $0 > 0x20 }), bytes[last] == UInt8(ascii: ",")
     else { return end }
@@ -29,8 +29,8 @@ extension JSONValue {
 
 /// A reader of JSON (RFC 8259).
 ///
-/// Lists of a large cluster have many megabytes. Foundation's decoder needs ten times as long for them,
-/// because it has to guess the type of each value.
+/// API list responses from a large cluster are many megabytes. Foundation's decoder takes ten times
+/// as long on them, because it has to guess the type of each value.
 private struct JSONReader {
   private let bytes: [UInt8]
   private(set) var position = 0
@@ -49,7 +49,7 @@ private struct JSONReader {
     return position == bytes.count ? value : nil
   }
 
-  /// The next byte; zero at the end, which is valid nowhere.
+  /// The next byte; zero at the end of the input, which is never a valid JSON byte.
   private var next: UInt8 { position < bytes.count ? bytes[position] : 0 }
 
   private mutating func skipSpace() {
@@ -123,7 +123,7 @@ private struct JSONReader {
     return skip(UInt8(ascii: "]")) ? .array(items) : nil
   }
 
-  /// Skips the rest of an array; returns false if it has no end.
+  /// Skips the rest of an array; returns false if it is unterminated.
   private mutating func skipArray() -> Bool {
     let quote: UInt8 = UInt8(ascii: "\"")
     let escape: UInt8 = UInt8(ascii: "\\")

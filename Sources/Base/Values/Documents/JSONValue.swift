@@ -17,7 +17,7 @@ package enum JSONValue: Sendable {
   /// ignores the order.
   case object([String: JSONValue], order: [String] = [])
 
-  /// An object that keeps the order of its members; of two equal keys, the later value counts.
+  /// Creates an object that preserves member order; for duplicate keys, the last value wins.
   package static func ordered(_ entries: [Entry]) -> JSONValue {
     .object(Dictionary(entries.map { ($0.key, $0.value) }) { $1 }, order: entries.map(\.key))
   }
@@ -66,16 +66,16 @@ package enum JSONValue: Sendable {
     return [:]
   }
 
-  /// The members of an object in their order; none for anything else.
+  /// The members of an object, in order; empty for other values.
   package var entries: [Entry] {
     guard case .object(var rest, let order) = self else { return [] }
     let first = order.compactMap { key in rest.removeValue(forKey: key).map { (key, $0) } }
     return first + rest.sorted { $0.key < $1.key }
   }
 
-  /// Whether this value has everything that `wanted` has.
+  /// Whether `wanted` is a subset of this value.
   ///
-  /// More members are allowed, because API servers add defaults; more array items are not.
+  /// Extra members are allowed, because API servers add defaults; extra array items are not.
   package func satisfies(_ wanted: JSONValue) -> Bool {
     switch (wanted, self) {
     case (.object(let want, _), .object(let have, _)):

@@ -11,7 +11,7 @@ extension JSONValue {
     return writer.text
   }
 
-  /// The input of the digests in records and saved plans.
+  /// The serialized form that is hashed for records and saved plans.
   ///
   /// It rounds whole numbers above 2^53, as the stored digests do. Otherwise Jobs and hooks would
   /// run again.
@@ -21,7 +21,7 @@ extension JSONValue {
     return writer.text
   }
 
-  /// This value as a JSON file: members in their order, indented by two spaces.
+  /// This value as a JSON file, with members in order and two-space indentation.
   package var json: String {
     var writer = JSONWriter(layout: .indented)
     writer.write(self, depth: 0)

@@ -14,8 +14,9 @@ package protocol Mergeable {
 extension Mergeable {
   /// Returns this document after a JSON merge patch (RFC 7396).
   ///
-  /// Mappings merge, null removes a member, and anything else replaces it, lists too. Members keep
-  /// their places, and new ones come last. A key that the patch has twice stays twice.
+  /// Mappings merge, null removes a member, and any other value replaces it, including lists.
+  /// Members keep their order, and new members come last. Duplicate keys in the patch are
+  /// preserved.
   package func merging(_ patch: Self) -> Self { Self.merge(patch, into: self) }
 
   private static func merge(_ patch: Self, into base: Self?) -> Self {

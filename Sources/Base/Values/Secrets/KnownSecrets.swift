@@ -6,12 +6,12 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// Finds given secrets in text: also parts of them, and in the encodings that programs log.
+/// Finds known secrets in text, including fragments and the encoded forms that programs log.
 struct KnownSecrets: Sendable {
-  /// Pieces of the secrets, by their first four bytes.
+  /// Fragments of the secrets, indexed by their first four bytes.
   private var pieces: [UInt32: Set<[UInt8]>] = [:]
 
-  /// Longer secrets are cut into overlapping pieces, because logs cut and wrap their lines.
+  /// Longer secrets are split into overlapping fragments, because logs truncate and wrap lines.
   private static let pieceSize = 16
 
   /// A secret of less than four bytes is ignored: it would match everywhere.
@@ -36,7 +36,7 @@ struct KnownSecrets: Sendable {
     }
   }
 
-  /// Returns the places of all pieces; they may overlap.
+  /// Returns the ranges of all matching fragments; they may overlap.
   func ranges(in text: [UInt8]) -> [Range<Int>] {
     var found: [Range<Int>] = []
     var head = UInt32(0)

@@ -32,6 +32,6 @@ package struct Redactor: Sendable {
       }
   }
 
-  /// Whether the value of a field or a variable is a secret, as that of `DB_PASSWORD` is.
+  /// Whether a field or variable name indicates a secret value, such as `DB_PASSWORD`.
   package static func namesSecret(_ name: String) -> Bool { SecretPatterns.namesSecret(name) }
 }

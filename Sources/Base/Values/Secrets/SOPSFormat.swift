@@ -22,7 +22,8 @@ package enum SOPSFormat: String, Sendable, CaseIterable {
       return
     }
     let lines = text.split(whereSeparator: \.isNewline)
-    // With a brace, it is YAML in flow style, or damaged JSON that must not pass for clear text.
+    // With a brace, this is flow-style YAML, or damaged JSON that must not be mistaken for
+    // plaintext.
     let starts: [(String, SOPSFormat)] = [
       ("sops:", .yaml), ("sops_lastmodified=", .dotenv), ("[sops]", .ini), ("{", .yaml),
     ]

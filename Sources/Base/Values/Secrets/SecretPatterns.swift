@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Finds secrets that Kubewright does not know, by their form or by the name before them.
+/// Finds unknown secrets by their format, or by the name that precedes them.
 struct SecretPatterns {
   private let text: [UInt8]
 
@@ -13,16 +13,16 @@ struct SecretPatterns {
   )
   private static let fieldNames =
     passwordNames + tokenNames + bytes("_pass _pwd private_key privatekey licensekey license_key")
-  /// The schemes of HTTP's header Authorization.
+  /// The schemes of the HTTP Authorization header.
   private static let schemes = bytes("bearer basic")
-  /// The prefixes of JSON in base64 (JSON web tokens), of EKS tokens, and of age's keys.
+  /// The prefixes of base64-encoded JSON (JSON web tokens), EKS tokens and age keys.
   private static let prefixes = bytes("eyJ k8s-aws-v1. AGE-SECRET-KEY-")
 
   private static func bytes(_ words: String) -> [[UInt8]] {
     words.split(separator: " ").map { Array($0.utf8) }
   }
 
-  /// Returns the places of secrets; they may overlap.
+  /// Returns the ranges of secrets; they may overlap.
   static func ranges(in text: [UInt8]) -> [Range<Int>] {
     let shapes = Self(text: text)
     var found: [Range<Int>] = []
@@ -94,7 +94,7 @@ struct SecretPatterns {
     byte.isLetterOrDigit || byte >= 0x2D && byte <= 0x2F || byte == 0x2B || byte == 0x5F
   }
 
-  /// A line feed stands for the end of the text.
+  /// Returns the byte at `index`, or a line feed past the end of the text.
   private subscript(index: Int) -> UInt8 { index < text.count ? text[index] : 0x0A }
 
   private func skip(from start: Int, while holds: (UInt8) -> Bool) -> Int {
@@ -112,7 +112,7 @@ struct SecretPatterns {
   private func tokens(in word: Range<Int>) -> [Range<Int>] {
     if Self.prefixes.contains(where: text[word].starts) { return [word] }
     let parts = text[word].split(separator: 0x2E, omittingEmptySubsequences: false)
-    // A bootstrap token of kubeadm: abcdef.0123456789abcdef.
+    // A kubeadm bootstrap token: abcdef.0123456789abcdef.
     if parts.count >= 2, parts[0].count == 6, parts[1].count == 16,
       parts.dropFirst(2).allSatisfy(\.isEmpty),
       parts.joined().allSatisfy({ $0.isLowercaseLetter || $0.isDigit })
@@ -129,12 +129,12 @@ struct SecretPatterns {
     }.map(\.indices)
   }
 
-  // MARK: Secrets between two marks
+  // MARK: Secrets between delimiters
 
   private func enclosed(after word: Range<Int>) -> Range<Int>? {
     let start = word.upperBound
     if text[word.lowerBound] == 0x4B, has("PRIVATE KEY-----", at: word.lowerBound - 8) {
-      // A key in PEM, whose lines may have prefixes or be joined.
+      // A PEM key, whose lines may be prefixed or joined.
       let begin = word.lowerBound + 8
       let before = text[max(0, word.lowerBound - 36)..<word.lowerBound]
       guard before.firstRange(of: "BEGIN".utf8) != nil else { return nil }
@@ -153,7 +153,7 @@ struct SecretPatterns {
     return (start + 1)..<(line.firstRange(of: ",ValueFrom:".utf8)?.lowerBound ?? line.endIndex)
   }
 
-  // MARK: Values of names
+  // MARK: Named values
 
   /// Returns the value in `name=value`, `name: value`, `"name":"value"` and `--name value`.
   private func value(after word: Range<Int>) -> Range<Int>? {
@@ -177,7 +177,8 @@ struct SecretPatterns {
     return isPassword || self[next] == 0x3D || !isWord || end - start > 16 ? start..<end : nil
   }
 
-  /// Returns the text up to the quote that is escaped like the opening one, or to the line's end.
+  /// Returns the text up to the closing quote at the same escaping level, or to the end of the
+  /// line.
   private func quoted(by opening: ClosedRange<Int>) -> Range<Int> {
     let start = opening.upperBound + 1
     var end = start

@@ -3,7 +3,7 @@
 package import Values
 
 extension Catalog {
-  /// Returns the kubelet's feature gates that AWS's nodes turn on before Kubernetes does.
+  /// Returns the kubelet feature gates that AWS's nodes enable before Kubernetes does by default.
   ///
   /// Source: awslabs/amazon-eks-ami, nodeadm/internal/kubelet/config.go. Kubernetes turns each on
   /// in the next minor: pkg/features/kube_features.go.

@@ -27,7 +27,7 @@ extension Catalog {
     version >= KubernetesVersion(3, 4, 0)
   }
 
-  /// Whether etcdctl restores snapshots; later etcdutl does.
+  /// Whether etcdctl restores snapshots; later releases use etcdutl.
   ///
   /// Source: CHANGELOG-3.6.md of etcd.
   package func etcdctlRestores(at version: KubernetesVersion) -> Bool {
@@ -50,9 +50,9 @@ extension Catalog {
 
   /// Returns the minor whose members must save a checkpoint of their log before they run `wanted`.
   ///
-  /// At its start, a member reads its log from the last checkpoint on. etcd 3.5 writes requests of
-  /// the v2 API there, 3.6 keeps them, and 3.7 panics at them. Source: publish in
-  /// etcdserver/server.go of etcd v3.5.33; Apply in etcdserver/apply/apply.go of v3.7.1.
+  /// On startup, a member replays its log from the last checkpoint. etcd 3.5 writes v2 API requests
+  /// to the log, 3.6 keeps them, and 3.7 panics on them. Source: publish in etcdserver/server.go of
+  /// etcd v3.5.33; Apply in etcdserver/apply/apply.go of v3.7.1.
   package func etcdMinorToCheckpoint(before wanted: KubernetesVersion) -> Minor? {
     wanted.minor == Minor(3, 7) ? Minor(3, 6) : nil
   }

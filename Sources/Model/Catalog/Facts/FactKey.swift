@@ -2,9 +2,10 @@
 
 /// A value that the catalog knows for each minor.
 package enum FactKey: String, Sendable, CaseIterable {
-  /// The etcd for the minor: `3.4.13`.
+  /// The etcd version for the minor: `3.4.13`.
   case etcdVersion
-  /// The extension of the best checksum that Kubernetes publishes for its binaries: `sha256`.
+  /// The file extension of the strongest checksum that Kubernetes publishes for its binaries:
+  /// `sha256`.
   case releaseChecksum
   /// The oldest etcd that the API server works with: `3.4.0`.
   case etcdMinimum
@@ -28,7 +29,7 @@ package enum FactKey: String, Sendable, CaseIterable {
   case kubeRouterVersion
   /// The release of cri-tools, which has crictl.
   case crictlVersion
-  /// The oldest containerd that serves the CRI that the kubelet needs: `1.6.0`.
+  /// The oldest containerd that serves the CRI version that the kubelet needs: `1.6.0`.
   case containerdMinimum
   /// The containerd that Kubewright installs from upstream releases.
   case containerdVersion
@@ -41,10 +42,10 @@ package enum FactKey: String, Sendable, CaseIterable {
   /// The API version and kind of the file that this flag names.
   case encryptionAPIVersion
   case encryptionKind
-  /// The API version of the file that --authentication-config names; empty before there was one.
+  /// The API version of the --authentication-config file; empty for minors without that file.
   case authenticationConfigAPIVersion
-  /// The API version of the rules for pods in the file that --admission-control-config-file names;
-  /// empty before the plugin PodSecurity was on by default.
+  /// The API version of the Pod Security configuration in the --admission-control-config-file file;
+  /// empty for minors that do not enable the PodSecurity plugin by default.
   case podSecurityAPIVersion
   /// The API version of the audit policy file.
   case auditPolicyAPIVersion
@@ -53,7 +54,7 @@ package enum FactKey: String, Sendable, CaseIterable {
   case kubeProxyConfigAPIVersion
   /// The API version of the scheduler's configuration; empty before it became stable.
   case schedulerConfigAPIVersion
-  /// The API version of the file of image credential providers; empty before there was one.
+  /// The API version of the image credential provider configuration; empty for minors without it.
   case credentialProviderConfigAPIVersion
   /// The API version of roles and bindings.
   case rbacAPIVersion
@@ -67,10 +68,10 @@ package enum FactKey: String, Sendable, CaseIterable {
   case watchGauge
   /// The label of control-plane nodes.
   case controlPlaneLabel
-  /// The CRI-O project's repository of packages for a CRI-O minor, without its last directory (`rpm`,
-  /// `deb`); empty where there is none.
+  /// The CRI-O project's package repository for a CRI-O minor, without its last directory (`rpm`,
+  /// `deb`); empty if there is none.
   case crioRepository
-  /// The address in the user ID of the key that signs this repository; empty where there is none.
+  /// The email address in the user ID of this repository's signing key; empty if there is none.
   case crioSigner
   /// The cloud provider that EKS's own nodes give their kubelets: `aws` or `external`.
   case eksCloudProvider
@@ -80,13 +81,13 @@ package enum FactKey: String, Sendable, CaseIterable {
   case ecrCredentialProviderVersion
   /// The default runtime of CRI-O: `runc` or `crun`.
   case crioDefaultRuntime
-  /// The Kata Containers that Kubewright installs; empty where none works.
+  /// The Kata Containers version that Kubewright installs; empty if no version works.
   case kataVersion
-  /// The Kata Containers for kernels on which `kataVersion` does not start.
+  /// The Kata Containers version for kernels on which `kataVersion` does not start.
   case legacyKataVersion
-  /// The gVisor that Kubewright installs: `20261012.0`.
+  /// The gVisor version that Kubewright installs: `20261012.0`.
   case gvisorVersion
-  /// The Helm that renders charts on the operator's machine.
+  /// The Helm version that renders charts on the operator's machine.
   case helmVersion
   /// The versions of the presets' charts; empty for minors that are too old.
   case ciliumChart
@@ -98,7 +99,7 @@ package enum FactKey: String, Sendable, CaseIterable {
   case previousCalicoChart = "formerCalicoChart"
 }
 
-/// A value that holds from one minor of Kubernetes 1 until the next step.
+/// A value that applies from one Kubernetes 1.x minor until the next step.
 struct FactStep: Sendable {
   let since: Int
   let value: String

@@ -2,7 +2,7 @@
 
 /// Differences between minors that are neither a flag nor a field.
 package enum Feature: String, Sendable, CaseIterable {
-  /// The kubelet drives Docker Engine itself; afterwards only cri-dockerd does.
+  /// The kubelet supports Docker Engine directly; later minors need cri-dockerd.
   case dockershim
   /// Each cri-dockerd that this kubelet can use has the flag `--streaming-bind-addr`.
   case criDockerdStreamingAddress
@@ -10,9 +10,9 @@ package enum Feature: String, Sendable, CaseIterable {
   case anonymousPaths
   /// The API server accepts the tokens of several OIDC issuers.
   case severalIssuers
-  /// The API server accepts the tokens of service accounts from several issuers.
+  /// The API server accepts service account tokens from several issuers.
   case severalTokenIssuers
-  /// The API server also keeps the addresses of services in a bitmap, which it never resizes.
+  /// The API server also records Service IP allocations in a bitmap, which it never resizes.
   case allocatorDualWrite
   /// PodSecurityPolicy objects are served.
   case podSecurityPolicy
@@ -35,10 +35,10 @@ package enum Feature: String, Sendable, CaseIterable {
   case externalIPsDenied
   /// EndpointSlices in `discovery.k8s.io/v1`.
   case endpointSlices
-  /// Clients of the API reload renewed certificates from the files that their kubeconfig names, at
-  /// the latest after five minutes.
+  /// API clients reload renewed certificates from the files that their kubeconfig references,
+  /// within five minutes.
   case clientsRereadCertificates
-  /// The API server reloads renewed certificates without a restart, at the latest after a minute.
+  /// The API server reloads renewed certificates without a restart, within a minute.
   ///
   /// In 1.25 and before, its open connections to kubelets keep the previous certificate until
   /// kubelets restart.
@@ -50,7 +50,7 @@ package enum Feature: String, Sendable, CaseIterable {
   case criV1
   /// The kubelet works on cgroup v2.
   case cgroupV2
-  /// A kubelet that starts checks itself every 100 ms until its node is Ready, for two minutes.
+  /// On startup, the kubelet checks every 100 ms whether its node is Ready, for up to two minutes.
   case fastReadiness
   /// CRI-O reads files in /etc/crio/crio.conf.d; CRI-O's features depend on its own minor version.
   case crioDropIns
@@ -66,9 +66,9 @@ package enum Feature: String, Sendable, CaseIterable {
   case crioRegistriesDropIns
   /// CRI-O keeps its images when its minor version changes.
   case crioKeepsImages
-  /// A reload is enough for CRI-O to pin other images.
+  /// CRI-O applies changes to its pinned images on reload, without a restart.
   case crioRereadsPins
-  /// CRI-O needs socat to forward ports of pods.
+  /// CRI-O needs socat for pod port forwarding.
   case crioSocat
   /// Clear Containers work with CRI-O.
   ///

@@ -3,7 +3,7 @@
 package import Values
 
 extension Catalog {
-  /// The fields of a kubelet's configuration, with the values that they have if nothing sets them.
+  /// The default values of the kubelet's configuration fields.
   package var kubeletDefaults: JSONValue { Self.kubeletDefaults }
 
   private static let kubeletDefaults: JSONValue = .ordered(

@@ -57,7 +57,7 @@ extension Catalog {
   ]
 }
 
-/// The registry of a region with the images of EKS (pause, kube-proxy, the VPC CNI).
+/// The regional registry for EKS images (pause, kube-proxy, the VPC CNI).
 package enum EKSRegistry {
   /// `602401143452.dkr.ecr.eu-west-1.amazonaws.com`; nil if AWS does not document it.
   package static func host(in region: String) -> String? {

@@ -22,7 +22,7 @@ extension Catalog {
   /// Source: kubernetes/kubernetes PR 115742.
   package static let lastMinorForARM = Minor(1, 26)
 
-  /// Every image that a fact names, each once.
+  /// All images that the facts reference, without duplicates.
   package var images: [String] {
     Set(Self.imageFacts.flatMap(\.steps).map(\.value)).subtracting([""]).sorted()
   }

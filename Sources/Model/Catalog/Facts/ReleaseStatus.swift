@@ -8,7 +8,7 @@ package struct ReleaseStatus: Sendable, Equatable {
   /// The newer patch release; nil if none is known.
   package let newerPatch: KubernetesVersion?
 
-  /// For how many days before the end of life `notes` announces it.
+  /// How many days before the end of life `notes` starts to warn.
   private static let noticeDays: Int64 = 60
 
   package init(_ version: KubernetesVersion, newestPatch: KubernetesVersion? = nil) {

@@ -24,7 +24,7 @@ extension Catalog {
   /// Source: gvisor g3doc/user_guide/install.md.
   package static let oldestKernelForGVisor = Minor(5, 6)
 
-  /// The newest Linux that gets `legacyKataVersion`: that of CentOS 7 and RHEL 7.
+  /// The newest kernel that gets `legacyKataVersion`: the CentOS 7 and RHEL 7 kernel.
   ///
   /// Red Hat has added vhost_vsock to that kernel. Source: kata-containers/kata-containers#5157,
   /// #560 and #4218.
@@ -37,8 +37,8 @@ extension Catalog {
     return last == minors.last ? nil : last
   }
 
-  /// Returns the oldest minor of containerd that its project tests with a minor of Kubernetes; nil
-  /// if that is no newer than the oldest that works.
+  /// Returns the oldest containerd minor that upstream tests with a Kubernetes minor; nil if it is
+  /// no newer than the minimum working version.
   ///
   /// Source: containerd RELEASES.md, "Kubernetes Support", which ends at 1.36.
   package func testedContainerd(at minor: Minor) -> Minor? {
@@ -54,7 +54,7 @@ extension Catalog {
   /// The `ID` in os-release of distributions without a package `containerd`.
   package static let withoutContainerd: Set = ["almalinux", "centos", "ol", "rhel", "rocky"]
 
-  /// The containerd of Debian's releases, for hosts on which apt has no lists yet.
+  /// The containerd version in each Debian release, for hosts where apt has no package lists yet.
   ///
   /// Source: the package lists of these releases.
   package static let containerdOfDebian = ["11": Minor(1, 4), "12": Minor(1, 6), "13": Minor(1, 7)]
@@ -65,7 +65,8 @@ extension Catalog {
     Self.fingerprints[fact(.crioSigner, at: minor)]
   }
 
-  /// The build service extends its keys before they expire, which keeps their fingerprints.
+  /// The build service extends its keys' validity before they expire, so the fingerprints stay the
+  /// same.
   ///
   /// Source: the CRI-O project publishes no fingerprint. Several unrelated public repositories read
   /// this one from Release.key between July and October 2026, and agree.

@@ -46,7 +46,7 @@ package enum Software: String, Sendable, CaseIterable {
     }
   }
 
-  /// The fact with its default release; nil for Kubernetes, which has none.
+  /// The fact that holds its default release; nil for Kubernetes, which has no default.
   package var fact: FactKey? {
     switch self {
     case .kubernetes: nil
@@ -128,7 +128,7 @@ package struct Pins: Sendable, Equatable {
   }
 }
 
-/// The digest that a download must have, whatever its source says.
+/// The digest that a download must have, regardless of the checksum that its source publishes.
 package struct Pin: Sendable, Equatable {
   package let digest: Digest
   /// The key in `artifacts.digests` that sets or would override the digest.

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The releases of systemd that decide what a host can run.
+/// The systemd versions that determine what a host can run.
 package enum SystemdRelease {
-  /// The oldest release on ordinary hosts: that of CentOS 7.
+  /// The oldest version supported on ordinary hosts, which CentOS 7 ships.
   package static let minimum = 219
 
-  /// The oldest release on switches: that of Fedora 18, on which EOS was based in 2018.
+  /// The oldest version supported on switches, which Fedora 18, the base of EOS in 2018, ships.
   package static let minimumOnEOS = 197
 
   /// The oldest EOS that Kubewright supports.

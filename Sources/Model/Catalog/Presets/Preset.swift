@@ -15,7 +15,7 @@ package struct Preset: Sendable {
   package var isPrivileged = false
   /// The Helm releases, in installation order.
   package var releases: [Release]
-  /// The ports of workers that hosts and pods connect to.
+  /// The worker ports that hosts and pods connect to.
   package var ports: [Port] = []
   /// Whether the preset can replace kube-proxy.
   package var replacesProxy = false
@@ -26,17 +26,17 @@ package struct Preset: Sendable {
   package var needsBTF = false
   /// The supported architectures; nil if no restriction is known.
   package var architectures: [Architecture]?
-  /// The interfaces that NetworkManager must leave alone, as patterns.
+  /// Patterns for the interfaces that NetworkManager must not manage.
   package var unmanagedInterfaces: [String] = []
   package var remains = NodeLeftovers()
   package var outages: [Outage] = []
 
-  /// The API path, below `namespaces`, of the workload that shows the running version, if no chart
-  /// creates that workload.
+  /// The API path, relative to `namespaces/`, of the workload that the running version is read
+  /// from, if no chart creates that workload.
   package var agent: String?
   /// The path of the chart value that overrides the version of `agent`.
   package var agentVersionValue: [String] = []
-  /// Whether the host's firewall sees the packets that it redirects to its proxies.
+  /// Whether packets that the preset redirects to its proxies go through the host's firewall.
   package var redirectsToProxies: Bool = false
 
   package var signer: Signer?
@@ -71,7 +71,7 @@ package struct Preset: Sendable {
     /// Whether the release is installed before all other charts, which need its network or its
     /// CRDs.
     package var comesFirst = false
-    /// The object that shows which version runs.
+    /// The workload that the running version is read from.
     package var workload: (kind: String, name: String)?
     /// Whether an upgrade must not skip a minor.
     package var needsEveryMinor = false
@@ -79,8 +79,8 @@ package struct Preset: Sendable {
     package var compatibilityValue: String?
     /// The upstream project's advice for a minor version upgrade.
     package var minorAdvice: String?
-    /// The labels of `workload` in any other installation, if a cluster cannot have two
-    /// installations.
+    /// The labels that identify `workload` in any other installation, if a cluster can have only
+    /// one installation.
     package var uniqueLabels: [(key: String, value: String)] = []
     /// The first version of the chart, if the project has older releases without a chart.
     package var existsSince: Minor?
@@ -94,7 +94,7 @@ package struct Preset: Sendable {
   package enum Port: Sendable {
     case tcp(Int, String)
     case udp(Int, String)
-    /// UDP without authentication, which only hosts may send.
+    /// An unauthenticated UDP port, open only to hosts.
     case tunnel(Int, String)
     /// TCP for clients outside the cluster.
     case exposed(Int, String)
@@ -108,7 +108,7 @@ package struct Preset: Sendable {
     package var paths: [String] = []
   }
 
-  /// The values and further objects of all releases, as YAML.
+  /// The values and extra objects of all releases, as YAML.
   package static var values: String {
     String(decoding: PackageResources.preset_values_yaml, as: UTF8.self)
   }

@@ -8,9 +8,9 @@ package struct ComponentSetting: Sendable, Equatable {
   package struct Reason: Sendable, Equatable {
     /// A sentence.
     package var why: String
-    /// Numbers of checks in the CIS benchmark, in cis-1.12 unless they name another.
+    /// The CIS benchmark check numbers; they refer to cis-1.12 unless another version is given.
     package var cis: String?
-    /// The key of the spec that the value comes from.
+    /// The spec key that the value comes from.
     package var specKey: String?
 
     /// Returns the reason for a setting in a `flags` or `config` key of the spec.
@@ -41,7 +41,7 @@ package struct ComponentSetting: Sendable, Equatable {
     case keep(JSONValue, insteadOf: JSONValue)
   }
 
-  /// A flag without dashes, or a field with dots between its levels; may end in `*`.
+  /// A flag name without dashes, or a dotted field path; may end in `*`.
   package let name: String
   /// For a flag, the field that has the same meaning.
   package var field: String?

@@ -23,7 +23,8 @@ enum FlagReader {
     return flags
   }
 
-  /// Returns the flags of a command line, in one text or in a list: `--a=1 --b 2 --c="--d=3 --e"`.
+  /// Parses the flags of a command line, given as a string or a list: `--a=1 --b 2 --c="--d=3
+  /// --e"`.
   static func flags(inWords source: Source?, _ draft: inout SpecDraft) -> [Flag] {
     var words: [(text: String, source: Source)] = []
     for item in source?.items ?? [] {
@@ -53,8 +54,8 @@ enum FlagReader {
     return flags
   }
 
-  /// Returns the names in a list or between commas; warnings quote them, so they must not be
-  /// secrets.
+  /// Returns the names in a list or a comma-separated string; warnings quote them, so they must not
+  /// be secrets.
   static func names(in source: Source?, _ draft: inout SpecDraft) -> [Source] {
     var names: [Source] = []
     for item in source?.items ?? [] {

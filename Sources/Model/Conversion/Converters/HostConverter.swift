@@ -18,7 +18,7 @@ enum HostConverter {
     (draft.value(at: host["roles"])?.array ?? []).compactMap { Role(rawValue: $0.string ?? "") }
   }
 
-  /// Gives the role etcd to the hosts that the URLs of an external etcd name, and to no other.
+  /// Assigns the etcd role to exactly the hosts in the external etcd URLs.
   static func set(externalEtcd source: Source?, in draft: inout SpecDraft) {
     let urls: [Source] = source?["endpoints"]?.items ?? []
     let members: [SpecPath] = urls.compactMap { url -> SpecPath? in
@@ -63,7 +63,7 @@ enum HostConverter {
     )
   }
 
-  /// Sets how to reach a host that the user names on the command line.
+  /// Sets the SSH settings of a host that the user names on the command line.
   static func set(ssh login: SSHSpec, of host: SpecPath, in draft: inout SpecDraft) {
     let keys: [(String, JSONValue?)] = [
       ("address", .string(login.address)), ("user", login.user.map(JSONValue.string)),

@@ -10,7 +10,7 @@ enum RegistryConverter {
     ["registry-1.docker.io", "index.docker.io"].contains(host) ? RegistrySpec.dockerHub : host
   }
 
-  /// Returns the path of a registry's entry, which it adds if necessary.
+  /// Returns the path of a registry's entry, and adds the entry if necessary.
   static func registry(_ host: String, from source: Source? = nil, in draft: inout SpecDraft)
     -> SpecPath
   {

@@ -116,7 +116,7 @@ struct K0sctl: Tool {
       guard let address = source?.text,
         !known.contains(where: { draft.same(source, as: .string($0)) })
       else { continue }
-      draft.warn(source, "hosts reach a controller at its nodeIP: set that if it is \(address)")
+      draft.warn(source, "hosts reach a controller at its nodeIP: set nodeIP if it is \(address)")
     }
   }
 

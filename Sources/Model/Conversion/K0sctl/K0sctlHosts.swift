@@ -6,7 +6,7 @@ import YAML
 
 /// Converts the hosts of a k0sctl.yaml.
 struct K0sctlHosts {
-  /// k0s's named configurations of kubelets, which become groups.
+  /// k0s's named kubelet configurations, which become groups.
   private let profiles: [Source]
   private let directory: String
   private var names: Set<String> = []
@@ -161,7 +161,7 @@ struct K0sctlHosts {
       kubelet(flags)
     case "disable-components":
       for name in FlagReader.names(in: flag.source, &draft) { disable(name, &draft) }
-    default: draft.leaveOut(flag.source, "it is a flag of k0s")
+    default: draft.leaveOut(flag.source, "it is a k0s flag")
     }
   }
 

@@ -24,7 +24,7 @@ struct Kubeadm: Tool {
       throw Failure(
         .invalidInput,
         "cannot convert the \(kind) at \(node.position)",
-        why: "it is a kind of kubeadm 1.11 and older, and the conversion reads v1beta1 to v1beta4",
+        why: "this kind is from kubeadm 1.11 or older, and the conversion reads v1beta1 to v1beta4",
         remedy: "run `kubeadm config migrate` of 1.12 and then of 1.13, or move its keys into a "
           + "ClusterConfiguration and an InitConfiguration or JoinConfiguration"
       )

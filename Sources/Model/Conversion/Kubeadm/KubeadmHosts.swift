@@ -12,7 +12,7 @@ struct KubeadmHosts {
     let node: Int?
   }
 
-  /// Flags of the kubelet whose values no two nodes share.
+  /// Kubelet flags whose values are unique to each node.
   private static let ownFlags = ["node-ip", "hostname-override", "provider-id"]
 
   private let nodes: [Source]
@@ -99,7 +99,7 @@ struct KubeadmHosts {
 
   private func convert(_ node: Source, for hosts: [SpecPath], _ draft: inout SpecDraft) {
     guard let first = hosts.first else {
-      return draft.leaveOut(node, "none of the named hosts is left for this node")
+      return draft.leaveOut(node, "no host argument is left for this node")
     }
     let registration = node["nodeRegistration"]
     let server = Self.server(node)

@@ -6,8 +6,8 @@ import YAML
 
 /// The variables of an inventory's hosts, each traced back to the group or host that has it.
 ///
-/// Ansible decides the values; the files only give their lines. Templates and encrypted values are
-/// cut out here, so that no conversion can copy one.
+/// Ansible determines the values; the files only provide line numbers. Templates and encrypted
+/// values are stripped here, so that no conversion can copy them.
 struct AnsibleVariables {
   enum Owner: Hashable {
     case group(String)
@@ -25,19 +25,19 @@ struct AnsibleVariables {
     let name: String
     /// The variable's value; null if none of it is resolved.
     let source: Source
-    /// The places of the parts that only a playbook can resolve.
+    /// The positions of the parts that only a playbook can resolve.
     let unresolved: [Source]
   }
 
   private typealias Place = (owner: Owner, position: SourcePosition)
 
-  /// A value that is only `{{ NAME }}` is followed for these variables, which are not secrets.
+  /// References of the form `{{ NAME }}` are resolved for these variables, which are not secrets.
   private static let followed: Set<String> = [
     "ansible_host", "ip", "cluster_name", "kube_vip_address", "kube_apiserver_port",
     "metallb_enabled",
   ]
 
-  /// Each variable once, however many hosts inherit it.
+  /// All variables, deduplicated across the hosts that inherit them.
   private(set) var all: [Variable] = []
   /// The values by host name and variable name.
   private(set) var ofHosts: [String: [String: Source]] = [:]

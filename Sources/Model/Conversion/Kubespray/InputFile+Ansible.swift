@@ -4,7 +4,7 @@ import Spec
 package import Values
 import YAML
 
-/// The kinds of files in the directory of an inventory.
+/// Classifies the files in an inventory directory.
 extension InputFile {
   package static let variableDirectories = ["group_vars", "host_vars"]
 
@@ -26,7 +26,7 @@ extension InputFile {
   /// Whether the file has variables of a group or a host, and is not encrypted.
   package var hasPlainVariables: Bool { owner != nil && !text.hasPrefix("$ANSIBLE_VAULT") }
 
-  /// The limit of docs/limits.md that its YAML or JSON exceeds.
+  /// The error for a limit in docs/limits.md that the file's YAML or JSON exceeds.
   package var exceededLimit: Diagnostic? {
     do throws(YAMLError) {
       _ = try YAMLReader(text, file: path)
@@ -67,7 +67,7 @@ extension InputFile {
     return parts[0] == "group_vars" ? .group(name) : .host(name)
   }
 
-  /// Ansible accepts a variable twice in a file.
+  /// The file's variables; Ansible allows duplicates in a file.
   var variables: [YAMLEntry] {
     do {
       var reader = try YAMLReader(text, file: path, keepsDuplicates: true)

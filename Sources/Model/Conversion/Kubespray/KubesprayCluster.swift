@@ -10,7 +10,7 @@ struct KubesprayCluster {
   /// The hosts with a role; control planes come first.
   let hosts: [AnsibleInventory.Host]
   let variables: AnsibleVariables
-  /// The place for notes about defaults.
+  /// The source position for notes about defaults.
   let root: Source
   /// Each variable's value, from the first host that defines it.
   private var shared: [String: Source] = [:]

@@ -7,7 +7,7 @@ import Values
 struct KubesprayControlPlane {
   let cluster: KubesprayCluster
 
-  /// Variables, and the flags that they stand for.
+  /// Maps variables to the corresponding flags.
   private typealias Names = KeyValuePairs<String, String>
 
   private static let apiServer: Names = [

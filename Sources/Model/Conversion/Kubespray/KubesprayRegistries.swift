@@ -22,7 +22,7 @@ struct KubesprayRegistries {
       guard !url.contains("@"), !registry.contains("/"), registry != "_default" else {
         return draft.leaveOut(
           source,
-          "a mirror is for one whole registry, and its URL has no login"
+          "a mirror must cover one whole registry, and its URL must have no credentials"
         )
       }
       let path = entry(registry, from: named)

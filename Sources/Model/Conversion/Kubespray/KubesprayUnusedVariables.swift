@@ -75,7 +75,7 @@ struct KubesprayUnusedVariables {
   /// Advice by variable prefix.
   private static let advice: KeyValuePairs<[String], String> = [
     ["etcd_access_", "etcd_events_"]: KubesprayHosts.separateEtcd,
-    ["kube_api_anonymous_auth"]: "anonymous clients can at most read the API's health",
+    ["kube_api_anonymous_auth"]: "anonymous clients can read only the API's health endpoints",
     ["ingress_"]: "add its chart to spec.charts, or set spec.addons.ingress to get Traefik",
     ["argocd_", "cert_manager_", "dashboard_", "node_feature_", "local_volume_"]:
       "add its chart to spec.charts",

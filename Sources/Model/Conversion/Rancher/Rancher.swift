@@ -4,7 +4,7 @@ import Spec
 import Values
 import YAML
 
-/// Two installers whose files have one format, but different defaults.
+/// Two installers that share a file format, but have different defaults.
 package enum RancherTool: String, Sendable, CaseIterable {
   case k3s
   case rke2

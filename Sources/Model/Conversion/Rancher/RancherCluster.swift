@@ -10,7 +10,7 @@ struct RancherCluster {
   /// The source position for notes about defaults.
   let root: Source
   let servers: [RancherNode]
-  /// For a key, a flag and its value: the index of the first node without them, if that is not 0.
+  /// By key, flag and value: the index of the first node that lacks that setting, if it is not 0.
   private var firstWithout: [[String]: Int] = [:]
 
   init(tool: RancherTool, nodes: [RancherNode], root: Source) {
@@ -51,7 +51,7 @@ struct RancherCluster {
     security(&draft)
   }
 
-  /// Whether a node's flag may become a setting of all nodes; if not, it is left out.
+  /// Whether a node's flag may apply to all nodes; if not, it is omitted.
   func isShared(_ flag: Flag, in key: String, _ draft: inout SpecDraft) -> Bool {
     if let node = nodes.dropFirst(firstWithout[[key, flag.name, flag.value]] ?? 0).first {
       draft.leaveOut(flag.source, "\(SpecDraft.oneValue), and \(node.file) differs")

@@ -52,7 +52,7 @@ enum RancherKeys {
     "default-runtime": "add it to runtime.handlers, and name it in the pods",
     "snapshotter selinux nonroot-devices": "set it in runtime.containerd.config",
     "cni ingress-controller": "add its chart to spec.charts",
-    "disable": "the conversion knows no component of this name in this tool",
+    "disable": "the conversion does not recognize this component name for this tool",
     "kube-proxy-arg": "write it as a field of network.proxy.config",
     "cloud-provider-* kube-cloud-controller-manager-arg":
       "set kubernetes.cloudProvider, and add your cloud's controller to spec.charts",

@@ -3,14 +3,14 @@
 import Values
 import YAML
 
-/// The configuration of one node of k3s or RKE2: a file, and those in its directory `FILE.d`.
+/// The configuration of one k3s or RKE2 node: a file, and the drop-ins in `FILE.d`.
 struct RancherNode {
   let file: String
   let root: Source
   private(set) var isServer: Bool = false
   private var values: [String: [Source]] = [:]
 
-  /// A later file replaces the value of `key`, and appends that of `key+`.
+  /// A later file replaces the value of `key`, and appends the value of `key+`.
   ///
   /// Source: k3s pkg/configfilearg/parser.go, readConfigFile.
   static func all(in documents: [Source], _ draft: inout SpecDraft) -> [Self] {
@@ -51,7 +51,7 @@ struct RancherNode {
   /// Returns the lists or single values of a key, one for each file that adds to it.
   func wholes(_ key: String) -> [Source] { values[key] ?? [] }
 
-  /// The single values of a key that are not empty.
+  /// The non-empty scalar values of a key.
   subscript(_ key: String) -> [Source] { wholes(key).flatMap(\.items).filter { $0.text != nil } }
 
   /// Returns a Boolean key if it is true; the tools also accept `"true"` in quotes.
@@ -81,7 +81,7 @@ struct RancherNode {
     self[key].flatMap { FlagReader.flags(in: $0, &draft) }
   }
 
-  /// Returns the values of a key that stands for a flag of a component.
+  /// Returns the values of a key that corresponds to a component flag.
   func flags(_ key: String, as name: String) -> [Flag] {
     self[key].map { Flag(name: name, value: $0.text ?? "", source: $0) }
   }

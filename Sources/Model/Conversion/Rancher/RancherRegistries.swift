@@ -48,7 +48,7 @@ enum RancherRegistries {
   private static func add(_ endpoint: Source, of name: String, _ draft: inout SpecDraft) {
     let form = #/(https?://)?([^/@?]+)(?:/v2(/[^@?]*[^/@?])?)?/?/#
     guard let match = endpoint.text?.wholeMatch(of: form) else {
-      return draft.leaveOut(endpoint, "a mirror has the form https://HOST or https://HOST/v2/PATH")
+      return draft.leaveOut(endpoint, "a mirror must be https://HOST or https://HOST/v2/PATH")
     }
     let host = RegistryConverter.registryName(String(match.output.2))
     let mirror = host + String(match.output.3 ?? "")
@@ -64,7 +64,7 @@ enum RancherRegistries {
   }
 
   private static func login(_ auth: Source?, at name: String, _ draft: inout SpecDraft) {
-    draft.leaveOut(auth, "a login in spec.registries has a username and a passwordFile")
+    draft.leaveOut(auth, "a login in spec.registries needs a username and a passwordFile")
     guard let user = auth?["username"]?.text, let password = auth?["password"]?.text else { return }
     let path = RegistryConverter.registry(name, in: &draft)
     Secrets.set(

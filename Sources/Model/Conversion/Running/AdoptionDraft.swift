@@ -10,7 +10,7 @@ struct AdoptionDraft {
   /// The comments in the spec, by key path suffix.
   var offers: [String: String] = [:]
   var secrets: Set<String> = []
-  /// The hosts' files that only control planes may get.
+  /// The host files that may be copied only to control planes.
   var serverFiles: Set<String> = []
   /// The names among the draft's files that are copies of files on the hosts.
   private var copies: Set<String> = []

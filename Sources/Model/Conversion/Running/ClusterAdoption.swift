@@ -6,7 +6,7 @@ import YAML
 
 /// The spec that preserves a running cluster's behavior, and the changes that remain.
 package struct ClusterAdoption: Sendable {
-  /// The directory beside the spec for copies of the hosts' files, whose names the hosts choose.
+  /// The directory beside the spec for copies of host files, whose names come from the hosts.
   package static let directory: String = "adopted"
 
   /// The content of cluster.yaml.

@@ -17,7 +17,7 @@ extension ComponentAdoption {
     }
   }
 
-  /// The fields of the kubelet that Kubewright sets, with its values.
+  /// The kubelet fields that Kubewright sets, with Kubewright's values.
   private var ownKubeletFields: JSONValue {
     var own: JSONValue = [
       "podPidsLimit": 4096, "protectKernelDefaults": true, "eventRecordQPS": 50,
@@ -57,7 +57,7 @@ extension ComponentAdoption {
     return .object(fields)
   }
 
-  /// Returns the name of the field that a flag of the kubelet sets, in lower case.
+  /// Returns the lower-case name of the field that a kubelet flag sets.
   private static func field(_ flag: String) -> String {
     let others: [String: String] = [
       "pod-max-pids": "podPidsLimit", "reserved-cpus": "reservedSystemCPUs",
@@ -153,7 +153,7 @@ extension ComponentAdoption {
     return true
   }
 
-  /// The plugins of the scheduler differ between the versions of its file.
+  /// The scheduler's plugins differ between configuration file versions.
   private func needsOtherFile(_ name: String, _ kind: ConfigKind) -> Bool {
     let version: String = Catalog.standard.fact(.schedulerConfigAPIVersion, at: minor)
     return kind == .scheduler && component.config?["apiVersion"]?.string != version

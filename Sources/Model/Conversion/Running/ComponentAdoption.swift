@@ -85,7 +85,7 @@ struct ComponentAdoption {
         return false
       }
       let values: [String] = component.flags[flag.name] ?? []
-      // Root on a worker can report any flag, and some would become keys of the whole cluster.
+      // Root on a worker can report any flag, and some flags would become cluster-wide keys.
       guard
         server.map({ Catalog.standard.has(flag: flag.name, of: $0, at: minor) })
           ?? !NamePatterns.matches(
@@ -95,7 +95,7 @@ struct ComponentAdoption {
       else {
         adoptionDraft.draft.leaveOut(
           flag.source,
-          "Kubewright does not know this flag of the component"
+          "Kubewright does not recognize this component flag"
         )
         return false
       }
@@ -187,7 +187,7 @@ struct ComponentAdoption {
   private static let keyed: String =
     "audit-log-max* oidc-* cloud-provider max-pods eviction-hard bind-address"
 
-  /// Returns whether it has dealt with a flag that `FlagConverter` cannot take as it is.
+  /// Handles a flag that `FlagConverter` cannot convert unchanged, and returns whether it did.
   private func carries(_ flag: Flag, _ adoptionDraft: inout AdoptionDraft) -> Bool {
     let name: String = flag.name
     let value: String = flag.value
@@ -266,7 +266,7 @@ struct ComponentAdoption {
       case .replace: adoptionDraft.replace("--\(name)", of: component.name)
       case .warn where name == "anonymous-auth" && Catalog.standard.has(.anonymousPaths, at: minor):
         adoptionDraft.change(
-          "\(component.name) answers anonymous clients only about its health (--\(name))"
+          "\(component.name) allows anonymous access only to its health endpoints (--\(name))"
         )
       case .warn(let effect): adoptionDraft.change("\(component.name) \(effect) (--\(name))")
       }

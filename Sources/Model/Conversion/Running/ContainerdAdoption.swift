@@ -96,7 +96,7 @@ struct ContainerdAdoption {
     return texts
   }
 
-  /// Returns the tree without a setting, and without the tables that had nothing else.
+  /// Returns the tree without a setting, and without any tables that this leaves empty.
   private static func removing(_ keys: ArraySlice<String>, from tree: JSONValue) -> JSONValue {
     .ordered(
       tree.entries.compactMap { key, value -> JSONValue.Entry? in
@@ -150,7 +150,7 @@ struct ContainerdAdoption {
 extension RunningComponent {
   /// Reads the output of `containerd config dump` and of `containerd config default`.
   ///
-  /// The settings get their names of version 2, which every containerd reads.
+  /// Settings are renamed to configuration version 2, which every containerd reads.
   package init(containerd dump: String, defaults: String) {
     self.init("containerd")
     let usual: [[String]: JSONValue] = Dictionary(Self.settings(in: defaults)) { $1 }
@@ -166,7 +166,7 @@ extension RunningComponent {
     config = settings
   }
 
-  /// containerd prints one table or one key in each line.
+  /// containerd prints one table or one key per line.
   private static func settings(in text: String) -> [([String], JSONValue)] {
     func keys(_ text: Substring) -> [String] {
       text.matches(of: /"([^"]*)"|'([^']*)'|([\w-]+)/).map {
@@ -177,7 +177,7 @@ extension RunningComponent {
     return text.split(separator: "\n").compactMap { written -> ([String], JSONValue)? in
       let line: Substring = written.drop { $0 == " " }
       if line.hasPrefix("[") { table = keys(line) }
-      // YAML reads the values of TOML that containerd prints.
+      // The TOML values that containerd prints are also valid YAML.
       guard !line.hasPrefix("["), !line.hasPrefix("#"), let sign = line.firstRange(of: " = "),
         let value = try? YAMLReader.document(String(line[sign.upperBound...]), file: "")?.value
       else { return nil }

@@ -5,8 +5,7 @@ import Spec
 import Values
 import YAML
 
-/// The files that a component reads, of which the spec gets copies, so that new hosts have them
-/// too.
+/// Copies the files that a component reads into the spec, so that new hosts get them too.
 struct FileAdoption {
   let component: RunningComponent
   let host: HostSpec

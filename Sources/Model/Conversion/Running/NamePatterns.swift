@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Matches a name against a list of names with spaces between them; a final `*` matches any suffix.
+/// Matches a name against a space-separated list of patterns; a final `*` matches any suffix.
 enum NamePatterns {
   static func matches(_ name: String, _ list: String) -> Bool {
     list.split(separator: " ").contains {

@@ -6,11 +6,12 @@ package import Values
 /// A component running on one host of a cluster that another installer created.
 package struct RunningComponent: Sendable {
   package let name: String
-  /// The values by name, also from the variables of etcd; a flag without a value is `true`.
+  /// The flag values by name, including etcd's environment variables; a flag without a value is
+  /// `true`.
   package private(set) var flags: [String: [String]] = [:]
-  /// The names of the other variables of its environment.
+  /// The names of its other environment variables.
   package private(set) var variables: [String] = []
-  /// Its configuration file; for containerd, the settings that are not its defaults.
+  /// Its configuration file; for containerd, only the non-default settings.
   package var config: JSONValue?
   /// The configuration that a kubelet reports, with its defaults, drop-ins and flags.
   package var effective: JSONValue?
@@ -40,7 +41,7 @@ package struct RunningComponent: Sendable {
 
   package subscript(flag: String) -> String? { flags[flag]?.last }
 
-  /// Returns the parts of a flag's value between its commas.
+  /// Splits a flag's value at commas.
   package func list(_ flag: String) -> [String] {
     (flags[flag] ?? []).flatMap { $0.split(separator: ",") }.map(String.init)
   }

@@ -2,9 +2,9 @@
 
 package import Values
 
-/// An nftables base chain of the user that accepts only some traffic.
+/// A user-defined nftables base chain that accepts only some traffic.
 ///
-/// A packet must pass all base chains of a hook, so only a rule in this chain can open a port.
+/// A packet must traverse all base chains of a hook, so only a rule in this chain can open a port.
 package struct FilterChain: Sendable, Hashable, Codable {
   package enum Hook: String, Sendable, Codable {
     case input
@@ -22,12 +22,12 @@ package struct FilterChain: Sendable, Hashable, Codable {
   /// The chain's name for nft, such as `inet filter input`.
   package var place: String { "\(family) \(table) \(name)" }
 
-  /// Returns whether packets of an IP family pass this chain.
+  /// Returns whether packets of an IP family traverse this chain.
   package func filters(_ family: IPAddress.Family) -> Bool {
     self.family != (family == .ipv4 ? "ip6" : "ip")
   }
 
-  /// Whether the last rule refuses all traffic, so that a rule after it has no effect.
+  /// Whether the last rule drops or rejects all traffic, so that a rule after it has no effect.
   package var endsByRule: Bool { rules.last.map(Self.refusesAll) ?? false }
 
   /// Returns whether a rule is `drop` or `reject with …`, possibly after a log statement.
@@ -43,7 +43,7 @@ package struct FilterChain: Sendable, Hashable, Codable {
     return words.elementsEqual(["drop"]) || words.first == "reject"
   }
 
-  // MARK: Traffic that may pass
+  // MARK: Traffic that may be accepted
 
   /// Returns whether a rule may accept these ports: a rule that names them, names no ports, or
   /// jumps to another chain.

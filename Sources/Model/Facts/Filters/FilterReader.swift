@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Collects the lines of the probe about packet filters.
+/// Parses the probe's output about packet filters.
 struct FilterReader {
   /// Whether a firewall service runs.
   var hasService = false
@@ -22,7 +22,7 @@ struct FilterReader {
     return FirewalldFacts(version: version, usesIPTables: usesIPTables)
   }
 
-  /// The chains that refuse traffic.
+  /// The chains that drop or reject traffic.
   var chains: [FilterChain] {
     found.filter { $0.drops || $0.chain.endsByRule }.map(\.chain)
   }

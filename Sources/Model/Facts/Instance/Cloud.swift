@@ -11,7 +11,7 @@ package enum Cloud: String, Sendable, Codable, CaseIterable {
   case openStack = "OpenStack"
   case oracle = "Oracle Cloud"
 
-  /// Finds the cloud by one field of a machine's firmware, such as `sys_vendor Amazon EC2`.
+  /// Detects the cloud from one firmware field, such as `sys_vendor Amazon EC2`.
   init?(firmware field: String) {
     // EC2's older instance types have the vendor Xen, and a version such as `4.11.amazon`.
     let isXenOfAWS: Bool = field.hasPrefix("bios_version ") && field.hasSuffix(".amazon")

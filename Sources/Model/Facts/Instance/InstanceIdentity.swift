@@ -21,7 +21,8 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
   package var vpcNetworks: [CIDR]
   /// The instance's tags; nil if EC2 did not provide them.
   package var tags: [String: String]?
-  /// True if its metadata shows tags: EC2 then accepts no key with a slash, such as the cluster's.
+  /// Whether instance metadata exposes tags; EC2 then rejects tag keys with a slash, such as the
+  /// cluster tag.
   package var showsTags: Bool?
   /// The IAM instance profile; nil if it was not requested.
   package var profile: InstanceProfile?
@@ -63,7 +64,7 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
       }
   }
 
-  /// Whether EC2 itself gives instances such names, as opposed to a VPC with its own domain.
+  /// Whether this is an EC2 default private DNS name, rather than a name in a VPC's custom domain.
   package static func isPrivateDNSName(_ text: String) -> Bool {
     text.hasSuffix(".compute.internal") || text.hasSuffix(".ec2.internal")
   }

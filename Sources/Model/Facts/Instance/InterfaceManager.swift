@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Software of EC2 images that configures network interfaces on its own.
+/// Software in EC2 images that configures network interfaces automatically.
 package enum InterfaceManager: String, Sendable, CaseIterable {
   /// amazon-ec2-net-utils 2, in Amazon Linux 2023 and Debian.
   case ec2NetUtils = "policy-routes@.service"

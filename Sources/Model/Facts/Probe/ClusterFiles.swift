@@ -9,7 +9,7 @@ package struct ClusterFiles: Sendable, Equatable {
 
   package static let script: String = script(["report"])
 
-  /// The script for a control plane that asks the kubelets of nodes for their configurations.
+  /// Returns the script that a control plane runs to fetch the kubelet configurations of nodes.
   package static func script(forKubeletsOf nodes: [String]) -> String {
     script(["kubelets"] + nodes)
   }

@@ -1,8 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The mounts and links through which a host reaches its data directories.
+/// The mounts and symlinks that lead to a host's data directories.
 ///
-/// The recorded facts keep them, so that a later probe can tell that a file system is gone.
+/// They are part of the recorded facts, so that a later probe can detect a missing file system.
 package struct DataDisks: Sendable, Equatable, Codable {
   /// A file system other than the root.
   package struct Mount: Sendable, Equatable, Codable {
@@ -16,13 +16,13 @@ package struct DataDisks: Sendable, Equatable, Codable {
     }
   }
 
-  /// The mounts above the data directories, and those of `listed`.
+  /// The mounts that contain the data directories, and the mounts of `listed`.
   package var mounts: [Mount] = []
   /// The mount points in /etc/fstab and in mount units.
   package var listed: [String] = []
   /// The mount points of `listed` that the host mounts when it boots.
   package var expected: [String] = []
-  /// The real path of each data directory that is behind a link.
+  /// The real path of each data directory whose path contains a symlink.
   package var links: [String: String] = [:]
   /// The mount points that were mounted after a running service had started, by the service's unit.
   package var lateMounts: [String: [String]] = [:]
@@ -39,7 +39,7 @@ package struct DataDisks: Sendable, Equatable, Codable {
   /// The directory in which the add-on local-path creates volumes.
   package static let localVolumes = "/opt/local-path-provisioner"
 
-  /// The directories that the probe follows, besides those in the configuration of a runtime.
+  /// The directories that the probe checks, besides those in a runtime's configuration.
   static let directories: [String] =
     [
       "/var/lib/kubewright", "/var/lib/kubelet", "/var/lib/etcd", HostSnapshot.directory,
@@ -54,7 +54,7 @@ package struct DataDisks: Sendable, Equatable, Codable {
 
   package func isMounted(_ point: String) -> Bool { mounts.contains { $0.point == point } }
 
-  /// Returns whether a mount at `point` is above `directory`, after its links are resolved.
+  /// Returns whether a mount at `point` contains `directory`, after resolving symlinks.
   package func point(_ point: String, holds directory: String) -> Bool {
     ((links[directory] ?? directory) + "/").hasPrefix(point + "/")
   }

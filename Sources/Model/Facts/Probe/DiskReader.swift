@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// Collects the lines of disks.sh.
+/// Parses the output of disks.sh.
 struct DiskReader {
   /// A line of /proc/self/mountinfo.
   private struct Entry: Equatable {
@@ -16,7 +16,8 @@ struct DiskReader {
 
   private var found = DataDisks()
   private var entries: [Entry] = []
-  /// Microseconds since the boot: of running services by unit, and of mounts by point.
+  /// Microseconds from boot to each running service's start, by unit, and to each mount, by mount
+  /// point.
   private var starts: [String: Int] = [:]
   private var mountTimes: [String: Int] = [:]
 
@@ -63,9 +64,10 @@ struct DiskReader {
     }
   }
 
-  /// Whether a directory is mounted on itself.
+  /// Whether a directory is bind-mounted on itself.
   ///
-  /// The kubelet and Docker do that to change the propagation, and such a mount ends with a reboot.
+  /// The kubelet and Docker do this to change mount propagation; such mounts do not survive a
+  /// reboot.
   private func isSelfMount(_ entry: Entry) -> Bool {
     guard let parent = entries.first(where: { $0.id == entry.parent }),
       parent.number == entry.number

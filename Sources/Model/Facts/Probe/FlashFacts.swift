@@ -19,7 +19,7 @@ package struct FlashFacts: Sendable, Hashable, Codable {
   /// The ID of the group that may access the directory, if other users may not.
   package var group: Int?
   package var home: Home?
-  /// Whether rc.eos exits before the lines at its end; nil if it does not.
+  /// Whether rc.eos exits before its last lines run; nil if it does not.
   package var hookExits: Bool?
 
   /// `fuseblk` is the name of exFAT and NTFS with FUSE.

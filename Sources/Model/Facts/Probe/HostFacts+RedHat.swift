@@ -4,8 +4,8 @@ extension HostFacts {
   /// Whether the kernel has SELinux, enforcing or not.
   package var hasSELinux: Bool { paths.contains("/sys/fs/selinux") }
 
-  /// Whether the modules for bridges, iptables and ipset are in the package kernel-modules-extra,
-  /// which the images of RHEL 10 and its relatives lack.
+  /// Whether the bridge, iptables and ipset modules are in the kernel-modules-extra package, which
+  /// images of RHEL 10 and its derivatives lack.
   ///
   /// Kernels of other vendors, and variants such as `+64k`, have other packages.
   ///
@@ -16,6 +16,6 @@ extension HostFacts {
       && !kernel.contains { $0 == "+" }
   }
 
-  /// Whether `up` will install those modules, so that `lacksForProxy` says nothing about them yet.
+  /// Whether `up` will install the extra modules, so that `lacksForProxy` is not meaningful yet.
   package var awaitsExtraModules: Bool { hasExtraModules && lacksForProxy.contains("br_netfilter") }
 }

@@ -30,8 +30,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var paths: [String]
   /// Addresses of the host's interfaces, without link-local and loopback addresses.
   package var addresses: [IPAddress]
-  /// The MTU of the interface with an address, by address, if it is less than Ethernet's 1500
-  /// bytes; nil if there is no such interface.
+  /// The interface MTU for each address, if it is below Ethernet's 1500 bytes; nil if there is no
+  /// such interface.
   package var smallMTUs: [String: Int]?
   /// Addresses that the host does not use as source addresses, such as those of a switch's loopback
   /// interface; nil if there are none.
@@ -56,7 +56,7 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var timeService: String?
   /// The systemd unit of an installed time service, active or not.
   package var idleTimeService: String?
-  /// Whether a firewall drops incoming packets, by the policy or a rule of INPUT.
+  /// Whether a firewall drops incoming packets, through the INPUT chain's policy or rules.
   package var filtersInput: Bool
   /// Whether a firewall drops incoming IPv6 packets in the same way; nil if it does not.
   package var filtersIPv6Input: Bool?
@@ -68,23 +68,23 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var manifestCluster: String?
   /// The digest of the cluster CA's certificate that the host trusts.
   package var clusterCA: Digest?
-  /// The digest of the first CA of the cluster that has claimed the host; nil if none has.
+  /// The digest of the first CA of the cluster that owns the host; nil if no cluster does.
   package var owner: Digest?
   /// The machine's identity; nil until `up` has run for the machine, and in recorded facts.
   package var identity: MachineIdentity?
   /// The digest of the key with which the host's API server encrypts secrets.
   package var secretsKey: Digest?
-  /// Whether the host's API server has a configuration for encryption without any key; nil if not.
+  /// Whether the host's API server has an encryption configuration without any key; nil if not.
   package var lacksSecretsKey: Bool?
   /// The digest of the service account public key of the host's API server.
   package var tokenKey: Digest?
   /// The version of the operators' shared state that the host has; nil if it has none.
   package var sharedState: Int?
-  /// Paths of another cluster's files: of kubeadm, k0s, k3s or another Kubewright.
+  /// Paths of files from another cluster: kubeadm, k0s, k3s or another Kubewright cluster.
   package var foreign: [String] = []
-  /// The CPU's extension for virtual machines, `vmx` or `svm`; nil if it has none.
+  /// The CPU's virtualization extension, `vmx` or `svm`; nil if it has none.
   package var virtualization: String?
-  /// Whether the kernel has 64 bits; the userland may have 32.
+  /// Whether the kernel is 64-bit; the userland may be 32-bit.
   package var kernelIs64Bit: Bool
   /// The type of the root file system, such as `ext4`, `overlay` or `tmpfs`.
   package var rootFileSystem: String
@@ -92,10 +92,10 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var flash: FlashFacts?
   /// Whether scripts on a switch run in another network namespace than its services; nil if not.
   package var isInVRF: Bool?
-  /// Modes of kube-proxy that the kernel does not support, and the modules that it lacks among
-  /// `br_netfilter`, `ip_set` and `wireguard`.
+  /// The kube-proxy modes that the kernel does not support, and which of the modules
+  /// `br_netfilter`, `ip_set` and `wireguard` it lacks.
   package var lacksForProxy: [String] = []
-  /// The cgroup driver of a Docker whose configuration file is not Kubewright's.
+  /// Docker's cgroup driver, if Kubewright did not write Docker's configuration file.
   package var foreignDockerDriver: String?
   /// The host's EC2 identity; nil if the host is not an instance or was not queried.
   package var instance: InstanceIdentity?
@@ -103,16 +103,14 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var managedInstance: ManagedInstance?
   /// firewalld, if it runs.
   package var firewalld: FirewalldFacts?
-  /// The user's own nftables chains that refuse traffic; nil if there are none.
+  /// The user's own nftables chains that drop or reject traffic; nil if there are none.
   package var filterChains: [FilterChain]?
-  /// Image directories on file systems without file types in directories (XFS with ftype=0), which
-  /// overlays need; nil if there are none.
+  /// Image directories on file systems without d_type support (XFS with ftype=0), which overlayfs
+  /// needs; nil if there are none.
   package var withoutFileTypes: [String]?
-  /// The components of a control plane that kubeadm runs here as static pods; nil if there are
-  /// none.
+  /// The control plane components that kubeadm runs here as static pods; nil if there are none.
   package var staticPods: [String]?
-  /// The directory of an etcd service with data that another installer set up; nil if there is
-  /// none.
+  /// The data directory of an etcd service that another installer set up; nil if there is none.
   package var etcdData: String?
   /// The cgroup driver of an installed kubelet.
   package var kubeletDriver: String?
@@ -121,8 +119,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var readOnlyFolders: [String]?
   /// The file from which cloud-init writes /etc/hosts at each boot; nil if it does not.
   package var hostsTemplate: String?
-  /// The networks of `addresses`, without those of Docker's bridge and of kube-proxy; nil if they
-  /// are not known.
+  /// The subnets of `addresses`, excluding Docker's bridge and kube-proxy; nil if they are not
+  /// known.
   package var subnets: [CIDR]?
   /// The cloud that the firmware names; nil if there is none, or if the host is a container.
   package var cloud: Cloud?
@@ -133,8 +131,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   /// The ports that Kubewright's firewall rules close to outside clients, and on which a process
   /// accepts remote connections; nil if there are none.
   package var guardedPorts: [Int]?
-  /// The host's configuration by its owner and other software; nil in facts that an earlier version
-  /// recorded.
+  /// Configuration made by the host's owner and other software; nil in facts that an earlier
+  /// version recorded.
   package var setup: HostSetup?
   /// System-wide settings; nil in facts that an earlier version recorded.
   package var system: SystemSettings?
@@ -144,10 +142,9 @@ package struct HostFacts: Sendable, Equatable, Codable {
   package var rebootReasons: [RebootReason]?
   /// nil if keepalived has no addresses here.
   package var keepalived: KeepalivedFacts?
-  /// nil if the host has no snapshot of etcd.
+  /// nil if the host has no etcd snapshot.
   package var newestSnapshot: HostSnapshot?
-  /// The releases for which the host keeps the snapshot from before the upgrade; nil if there are
-  /// none.
+  /// The releases for which the host keeps a pre-upgrade snapshot; nil if there are none.
   package var upgradeSnapshots: [KubernetesVersion]?
   /// The mounts and links of the data directories; nil if there are none, or in earlier records.
   package var disks: DataDisks?

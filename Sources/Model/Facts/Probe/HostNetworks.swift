@@ -15,12 +15,12 @@ package struct HostNetworks: Sendable, Equatable {
 
   /// The stable addresses with global scope, in the kernel's order.
   package private(set) var addresses: [Address] = []
-  /// The subnets of all addresses, the targets of all routes, the gateways and the name servers.
+  /// The subnets of all addresses, all route destinations, the gateways and the name servers.
   package private(set) var used: Set<CIDR> = []
 
   package static let script = Shell.library(PackageResources.networks_sh) + "\n"
 
-  /// Flags of IPv6 addresses that will go away, or do not work.
+  /// Flags that mark temporary or unusable IPv6 addresses.
   private static let passing: Set<String> = ["temporary", "deprecated", "dadfailed"]
 
   /// Reads the output of `script`, which is untrusted.

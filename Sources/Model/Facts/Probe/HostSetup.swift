@@ -20,7 +20,7 @@ package struct HostSetup: Sendable, Equatable, Codable {
   package var podResolvers: [IPAddress] = []
   /// The names of other pod networks' files in /etc/cni/net.d.
   package var cniFiles: [String] = []
-  /// The paths of drop-ins that replace the command of a service of Kubernetes.
+  /// The paths of drop-ins that replace the command of a Kubernetes service.
   package var dropIns: [String] = []
   /// The settings `root` and `state` of containerd, by key.
   package var containerdFolders: [String: String] = [:]
@@ -28,7 +28,7 @@ package struct HostSetup: Sendable, Equatable, Codable {
   package var containerdKeys: [String] = []
   /// Settings of the kernel and of CRI-O that Kubewright's files may override.
   package var settings: [Setting] = []
-  /// Running pods whose hostPort has lost its rules, as `NAMESPACE/NAME`.
+  /// Running pods whose hostPort rules are missing, as `NAMESPACE/NAME`.
   package var closedPorts: [String] = []
   /// Whether the policy of the iptables chain FORWARD is DROP.
   package var dropsForwarded = false
@@ -36,12 +36,13 @@ package struct HostSetup: Sendable, Equatable, Codable {
   package var productUUID: String?
   /// The yum repository files that use the CentOS mirrors, which shut down in July 2024.
   package var deadRepositories: [String]?
-  /// The policies in the state of the kubelet, such as `cpu=static` and `memory=None`.
+  /// The manager policies in the kubelet's state, such as `cpu=static` and `memory=None`.
   package var managerPolicies: [String]?
 
   package init() {}
 
-  /// Whether the host uses a name server; systemd-resolved counts only if it knows one.
+  /// Whether the host uses a name server; systemd-resolved counts only if it has an upstream
+  /// server.
   package var resolvesNames: Bool {
     (hostResolvers + podResolvers).contains { $0 != Self.resolvedStub }
   }
@@ -61,7 +62,7 @@ package struct HostSetup: Sendable, Equatable, Codable {
       let words = NetworkUse.words(value)
       let rest = Array(words.dropFirst())
       let use = words.first == "address" ? NetworkUse(address: rest) : NetworkUse(route: rest)
-      // An address comes with a route to its subnet.
+      // Each address implies a route to its subnet.
       guard let use,
         words.first == "address"
           || !networks.contains(where: {
@@ -82,7 +83,7 @@ package struct HostSetup: Sendable, Equatable, Codable {
     case "setting":
       let words = value.split(separator: " ", maxSplits: 1).map(String.init)
       let parts = words.first?.split(separator: "=", maxSplits: 1).map(String.init) ?? []
-      // Debian has a link to sysctl.conf in sysctl.d.
+      // Debian has a symlink to sysctl.conf in sysctl.d.
       guard words.count == 2, parts.count == 2,
         !settings.contains(where: { [$0.key, $0.value] == parts })
       else { return }

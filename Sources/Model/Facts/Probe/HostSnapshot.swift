@@ -2,7 +2,7 @@
 
 package import Values
 
-/// A snapshot of etcd on a host.
+/// An etcd snapshot on a host.
 package struct HostSnapshot: Sendable, Equatable, Codable {
   /// Where members keep their snapshots.
   package static let directory = "/var/lib/etcd-snapshots"
@@ -24,7 +24,7 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
     self.init(path: words[1], ageSeconds: max(0, age))
   }
 
-  /// Says how to restore the newest snapshot on these hosts; nil if they have none.
+  /// Returns instructions for restoring the newest snapshot on these hosts; nil if they have none.
   package static func advice(_ facts: [String: HostFacts]) -> String? {
     advice(among: facts.compactMapValues(\.newestSnapshot))
   }
@@ -39,7 +39,7 @@ package struct HostSnapshot: Sendable, Equatable, Codable {
     }
   }
 
-  /// Returns the file that an upgrade to `release` saves first.
+  /// Returns the path of the snapshot that is saved before an upgrade to `release`.
   package static func path(before release: KubernetesVersion) -> String {
     "\(directory)/before-\(release).db"
   }

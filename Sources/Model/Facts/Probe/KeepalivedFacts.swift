@@ -31,7 +31,7 @@ package enum NeighborProbe {
       + "\nneighbour \(Shell.command([address.description, interface]))\n"
   }
 
-  /// Returns the machine's hardware address from the script's output; nil if none has answered.
+  /// Returns the MAC address from the script's output; nil if no machine answered.
   package static func hardwareAddress(in output: String) -> String? {
     output.split(separator: "\n").first { $0.hasPrefix("neighbour ") }
       .map { ProbeReader.printable(String($0.dropFirst("neighbour ".count)), limit: 64) }

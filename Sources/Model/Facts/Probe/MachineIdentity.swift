@@ -16,7 +16,7 @@ package struct MachineIdentity: Sendable, Equatable, Codable {
     self.host = host
   }
 
-  /// Reads `ID HOST`; nil for a damaged file, which `up` writes again.
+  /// Parses `ID HOST`; nil for a damaged file, which `up` rewrites.
   init?(_ line: String) {
     let words: [Substring] = line.split(separator: " ")
     guard words.count == 2, words[0].allSatisfy({ "0123456789abcdef".contains($0) }) else {
@@ -29,7 +29,8 @@ package struct MachineIdentity: Sendable, Equatable, Codable {
 extension HostFacts {
   /// Returns the identity that the machine has once `up` has run for it as `host`.
   ///
-  /// The kernel's boot ID makes a new ID random, and the same in all plans of a run.
+  /// A new ID derives from the kernel's boot ID, so it is random but the same in all plans of a
+  /// run.
   package func identity(as host: String) -> MachineIdentity {
     let id: String = identity?.id ?? Digest(of: "\(bootID ?? "") \(machineID) \(host)").short
     return MachineIdentity(id: id, host: host)

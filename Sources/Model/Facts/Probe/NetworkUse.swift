@@ -10,7 +10,7 @@ package struct NetworkUse: Sendable, Equatable, Codable {
   }
 
   package var kind: Kind
-  /// The subnet of the address, or the target of the route.
+  /// The subnet of the address, or the destination of the route.
   package var network: CIDR
   /// nil for a route that drops packets.
   package var interface: String?

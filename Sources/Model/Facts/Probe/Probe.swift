@@ -14,7 +14,7 @@ package enum Probe {
   package static let keepalivedConfiguration = "/etc/kubernetes/keepalived.conf"
   package static let networkScript = "/usr/local/libexec/kubewright-network"
 
-  /// The script's exit code if systemd does not answer.
+  /// The script's exit code if systemd does not respond.
   package static let silentSystemd: Int = 69
 
   /// Release files of Arista EOS.

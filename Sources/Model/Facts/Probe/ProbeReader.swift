@@ -2,7 +2,7 @@
 
 import Values
 
-/// Collects the lines of a probe; each has a key, a space and a value.
+/// Parses a probe's output; each line has a key, a space and a value.
 struct ProbeReader {
   private let asked: Int
   private let answered: Int
@@ -43,7 +43,8 @@ struct ProbeReader {
     self.answered = max(asked, answered)
   }
 
-  /// Returns by how many seconds a clock is certainly ahead (positive) or behind (negative).
+  /// Returns the minimum number of seconds by which a clock is ahead (positive) or behind
+  /// (negative).
   private func skew(of time: Int) -> Int {
     min(0, time &- asked) &+ max(0, time &- answered)
   }
@@ -165,7 +166,7 @@ struct ProbeReader {
       Self.append(CIDR(base: address, prefix: prefix), to: &subnets)
       found.subnets = subnets
     case "small-mtu":
-      // IPv4 needs 68 bytes.
+      // The minimum MTU for IPv4 is 68 bytes.
       guard words.count == 2, let address = IPAddress(words[0]), let mtu = Int(words[1]),
         (68..<1500).contains(mtu), (found.smallMTUs?.count ?? 0) < Self.listLimit
       else { return }

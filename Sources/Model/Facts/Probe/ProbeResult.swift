@@ -22,8 +22,8 @@ extension Probe {
 
   /// Parses the output of `program()`, which is untrusted.
   ///
-  /// A host's clock is right if its time is between `asked` and `answered`, however slow the
-  /// response is.
+  /// A host's clock counts as correct if its time is between `asked` and `answered`, however slow
+  /// the response is.
   ///
   /// - Parameters:
   ///   - text: the script's standard output.

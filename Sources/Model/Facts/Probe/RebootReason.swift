@@ -24,7 +24,7 @@ package enum RebootReason: Sendable, Hashable, Codable, CustomStringConvertible 
 }
 
 extension RebootReason {
-  /// The part of the probe that finds the reasons, for callers that need no other facts.
+  /// The part of the probe that detects reboot reasons, for callers that need no other facts.
   package static let script = """
     \(Shell.library(PackageResources.reboot_sh))
     printf 'kernel %s\\n' "$(uname -r)"
@@ -49,7 +49,7 @@ extension HostFacts {
   package var needsReboot: Bool { rebootReasons != nil }
 }
 
-/// Collects the lines of reboot.sh.
+/// Parses the output of reboot.sh.
 struct RebootReader {
   private var kernels: [String] = []
   private var packages: [String] = []
@@ -65,7 +65,7 @@ struct RebootReader {
     }
   }
 
-  /// Returns the reasons of a host that runs the kernel `running`; nil if it has none.
+  /// Returns why a host that runs the kernel `running` needs a reboot; nil if it needs none.
   func reasons(running: String) -> [RebootReason]? {
     var reasons: [RebootReason] = []
     if let newest = kernels.max(by: Self.precedes), Self.precedes(running, newest) {

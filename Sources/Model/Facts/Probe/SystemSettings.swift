@@ -4,16 +4,16 @@ package import Values
 
 /// System-wide settings of a host, which also affect the cluster's components.
 package struct SystemSettings: Sendable, Equatable, Codable {
-  /// The entries of NO_PROXY if systemd gives all services a proxy for HTTPS; nil if it does not.
+  /// The NO_PROXY entries if systemd sets an HTTPS proxy for all services; nil if it does not.
   package var proxyExceptions: [String]?
-  /// The mount points of the directories for binaries that are mounted with noexec, by directory.
+  /// Maps each binary directory on a noexec mount to its mount point.
   package var noexecMounts: [String: String] = [:]
-  /// The chains that drop by default in the iptables backend that the command `iptables` does not
-  /// use, keyed by the binary for that backend.
+  /// The chains with a DROP policy in the iptables backend that the `iptables` command does not
+  /// use, keyed by that backend's binary.
   package var droppingChains: [String: [String]] = [:]
   /// The sources that rules of that backend accept.
   package var acceptedSources: [CIDR] = []
-  /// Whether the kernel runs without the cgroup controller for memory; nil if the controller is
+  /// Whether the kernel runs without the memory cgroup controller; nil if the controller is
   /// present.
   package var lacksMemoryCgroup: Bool?
   /// Whether the kernel lacks BPF type information (BTF); nil if BTF is present.

@@ -5,7 +5,7 @@ package import YAML
 
 /// The output of `ansible-inventory --list`, with or without `--export`.
 ///
-/// Variables can hold passwords. A caller copies only those that it knows, and quotes no others.
+/// Variables can hold passwords. Callers copy only known variables, and never quote the others.
 package struct AnsibleInventory: Sendable {
   package struct Host: Sendable {
     package let name: String
@@ -16,10 +16,10 @@ package struct AnsibleInventory: Sendable {
     /// The host's variables merged over its groups' variables, with templates as they are written.
     package fileprivate(set) var variables: [String: YAMLNode] = [:]
 
-    /// Whether kubespray reaches the other hosts through it.
+    /// Whether kubespray uses this host as a jump host.
     package var isBastion: Bool { name == "bastion" || groups.contains("bastion") }
 
-    /// Returns the variable that gives a key of `ssh` its value.
+    /// Returns the variable that supplies the value of an `ssh` key.
     package func variable(forSSH key: String) -> (name: String, value: YAMLNode)? {
       for name in AnsibleInventory.sshVariables[key] ?? [] {
         if let value = variables[name], !value.isNull { return (name, value) }
@@ -39,7 +39,8 @@ package struct AnsibleInventory: Sendable {
   /// Sorted by name.
   package private(set) var hosts: [Host]
 
-  /// Returns the inventory with extra variables, which win over all others; later ones win.
+  /// Returns the inventory with extra variables, which override all others; the last definition
+  /// wins.
   package func overriding(with variables: [YAMLEntry]) -> Self {
     var inventory: Self = self
     for index in hosts.indices {
@@ -114,7 +115,8 @@ package struct AnsibleInventory: Sendable {
     return (all, depth)
   }
 
-  /// Ansible wraps text that it would not use as a template, such as that from a cloud's API.
+  /// Unwraps the strings that Ansible marks as unsafe for templating, such as those from a cloud
+  /// API.
   private static func unwrapped(_ node: YAMLNode) -> YAMLNode {
     node["__ansible_unsafe"] ?? node.mapChildren(unwrapped)
   }

@@ -8,7 +8,7 @@ struct HostsFrom: Sendable {
   var file = ""
   /// The groups of an Ansible inventory; nil: those of `spec.groups`.
   var groups: [String]?
-  /// The outputs of Terraform; empty: `OutputHosts` chooses.
+  /// The Terraform outputs; if empty, `OutputHosts` selects them.
   var outputs: [String] = []
 
   static let path = SpecPath("spec", "hostsFrom")
@@ -54,8 +54,8 @@ struct HostsFrom: Sendable {
 
   /// Returns the list of hosts in the file's text; nil if it has errors.
   ///
-  /// Hosts and their keys are sorted. The order of servers shows in flags and files, so a generator
-  /// that reorders its output would otherwise restart them.
+  /// Hosts and their keys are sorted. The order of servers affects flags and files, so a generator
+  /// that reorders its output would otherwise restart the servers.
   func hosts(
     in text: String,
     named name: String,
@@ -83,7 +83,7 @@ struct HostsFrom: Sendable {
     return YAMLNode(position: start, content: .sequence(sorted.map(Self.withSortedKeys)))
   }
 
-  /// Accepts only JSON: a YAML list that is cut off is still valid, and would remove hosts.
+  /// Accepts only JSON: a truncated YAML list is still valid, and would remove hosts.
   private static func json(
     _ text: String,
     at start: SourcePosition,
@@ -103,7 +103,7 @@ struct HostsFrom: Sendable {
       column: (lines.last?.count ?? 0) + 1
     )
     var message =
-      "the file is cut off, or is not JSON: write it again, without comments and trailing commas, "
+      "the file is truncated, or is not JSON: write it again without comments and trailing commas, "
       + "or with `terraform output -json` or `ansible-inventory -i INVENTORY --list`"
     do throws(YAMLError) {
       let root = try YAMLReader.document(text, file: start.file)

@@ -3,16 +3,17 @@
 import Values
 import YAML
 
-/// Chooses the cluster's hosts in an Ansible inventory, and gives them the keys of `spec.hosts`.
+/// Selects the cluster's hosts from an Ansible inventory, and converts them to `spec.hosts`
+/// entries.
 struct InventoryHosts {
   private typealias Host = AnsibleInventory.Host
 
   /// `hostsFrom.groups`.
   let listed: [String]?
-  /// The spec's key `spec`.
+  /// The spec's top-level `spec` node.
   let spec: YAMLNode
 
-  /// The variable that holds any keys of a host.
+  /// The Ansible variable that holds arbitrary spec keys for a host.
   private static let ownVariable = "kubewright"
 
   func of(_ inventory: AnsibleInventory, at start: SourcePosition, _ context: inout DecodingContext)
@@ -26,7 +27,7 @@ struct InventoryHosts {
         "an inventory can have other machines: list the cluster's groups in spec.hostsFrom.groups"
       )
     }
-    // Ansible leaves out a source that it cannot read, and still exits with 0.
+    // Ansible skips a source that it cannot read, and still exits with 0.
     let filled = Set(inventory.hosts.flatMap { $0.groups })
     for group in chosen where !filled.contains(group) {
       context.error(
@@ -142,7 +143,7 @@ struct InventoryHosts {
       guard let name = host.variable(forSSH: key)?.name,
         let value = variable(name, of: host, &context)
       else { continue }
-      // Ansible takes a port in quotes, too.
+      // Ansible also accepts a quoted port.
       let port: Int? = key == "port" ? Int(value.text ?? "") : nil
       ssh[key] = port.map { value.holding(String($0), .plain) } ?? value
     }
@@ -150,7 +151,7 @@ struct InventoryHosts {
     return ssh
   }
 
-  /// Returns a variable's value; nil if the host has none, or if it is an error.
+  /// Returns a variable's value; nil if the host lacks the variable, or after reporting an error.
   private static func variable(_ name: String, of host: Host, _ context: inout DecodingContext)
     -> YAMLNode?
   {

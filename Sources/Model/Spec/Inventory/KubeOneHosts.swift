@@ -3,9 +3,9 @@
 import Values
 import YAML
 
-/// Reads the outputs that KubeOne's Terraform examples have: pools with a list for each attribute.
+/// Reads the outputs of KubeOne's Terraform examples: pools with a list for each attribute.
 struct KubeOneHosts {
-  /// The spec's key `spec`.
+  /// The spec's top-level `spec` node.
   let spec: YAMLNode
 
   static let outputs: [String] = ["kubeone_hosts", "kubeone_static_workers"]
@@ -63,7 +63,7 @@ struct KubeOneHosts {
     return hosts
   }
 
-  /// Returns the number of a pool's hosts; nil if its lists would lose hosts or mix them up.
+  /// Returns the number of hosts in a pool; nil if its lists would omit or mismatch hosts.
   private static func count(of pool: YAMLNode) -> Int? {
     var counts: Set<Int> = []
     for key in ["public_address", "private_address", "hostnames"] {

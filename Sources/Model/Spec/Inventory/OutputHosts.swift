@@ -3,13 +3,13 @@
 import Values
 import YAML
 
-/// Finds the hosts in the outputs of Terraform or of a script, and gives them the keys of hosts.
+/// Finds the hosts in Terraform or script output, and converts them to `spec.hosts` entries.
 ///
-/// Other outputs can hold passwords, so messages have only their names.
+/// Other outputs can hold passwords, so messages quote only their names.
 struct OutputHosts {
   /// `hostsFrom.output`.
   let named: [String]
-  /// The spec's key `spec`.
+  /// The spec's top-level `spec` node.
   let spec: YAMLNode
 
   private static let example: String =
@@ -61,7 +61,7 @@ struct OutputHosts {
 
   // MARK: The outputs
 
-  /// Returns the outputs with the hosts; none after an error.
+  /// Returns the outputs that contain the hosts; empty after an error.
   private func choose(among all: [YAMLEntry], of root: YAMLNode, _ context: inout DecodingContext)
     -> [YAMLEntry]
   {
@@ -153,7 +153,7 @@ struct OutputHosts {
     node.text?.contains(where: { ".:@".contains($0) }) == false
   }
 
-  /// Returns the value in a text of `jsonencode`, or else the node itself.
+  /// Decodes a `jsonencode` string, or else returns the node unchanged.
   private static func decoded(_ node: YAMLNode) -> YAMLNode {
     guard let text = node.text, text.hasPrefix("[") || text.hasPrefix("{"),
       JSONValue.parse(Array(text.utf8)) != nil, let inner = try? YAMLReader.document(text, file: "")
@@ -163,7 +163,7 @@ struct OutputHosts {
 
   // MARK: The hosts
 
-  /// Returns the hosts of a list, of a map by their names, or of a map of lists by their groups.
+  /// Returns the hosts in a list, a map keyed by host name, or a map of lists keyed by group.
   private func hosts(in value: YAMLNode, group: String?, _ context: inout DecodingContext)
     -> [YAMLNode]
   {
@@ -195,7 +195,7 @@ struct OutputHosts {
     return found
   }
 
-  /// Returns the host of an address or a mapping; none after an error.
+  /// Converts an address or a mapping to a host; returns nothing after an error.
   private func host(
     _ value: YAMLNode,
     name: String?,

@@ -3,13 +3,13 @@
 import Values
 import YAML
 
-/// Values for a host's keys, whose errors point to the place in the file that they come from.
+/// Builds values for a host's keys, so that errors point to their source position in the file.
 extension YAMLNode {
   func holding(_ text: String, _ style: YAMLScalar.Style = .doubleQuoted) -> YAMLNode {
     YAMLNode(position: position, content: .scalar(YAMLScalar(text, style)))
   }
 
-  /// Leaves out the keys without a value.
+  /// Omits the keys without a value.
   func holding(keys: KeyValuePairs<String, YAMLNode?>) -> YAMLNode {
     let entries: [YAMLEntry] = keys.compactMap { key, value in value.map { YAMLEntry(key, $0) } }
     return YAMLNode(position: position, content: .mapping(entries))

@@ -94,13 +94,13 @@ enum AccessModel {
       "The claim with the user's name."
     },
     .defaulted("usernamePrefix", \.usernamePrefix, .prefix, change: .applied) {
-      "Text in front of each user's name; `\"\"` for none."
+      "A prefix for each user name; `\"\"` for none."
     },
     .defaulted("groupsClaim", \.groupsClaim, .claim, change: .applied) {
       "The claim with the user's groups."
     },
     .defaulted("groupsPrefix", \.groupsPrefix, .prefix, change: .applied) {
-      "Text in front of each group's name. With `\"\"`, the provider can name any group, also "
+      "A prefix for each group name. With `\"\"`, the provider can name any group, also "
         + "`system:masters`."
     },
     .defaulted(
@@ -125,12 +125,12 @@ extension Codec where Value == String {
         let url = URL(string: text), url.host()?.isEmpty == false
       else { return nil }
       guard url.user() == nil, !text.contains("?"), !text.contains("#") else {
-        throw ParseError("the URL of an issuer has no user, query or fragment")
+        throw ParseError("an issuer URL must not have a user, query or fragment")
       }
       let document = "/.well-known/openid-configuration"
       guard text.hasSuffix(document) else { return text }
       throw ParseError(
-        "is the URL of the issuer's configuration",
+        "is the issuer's discovery URL",
         suggestion: String(text.dropLast(document.count))
       )
     }

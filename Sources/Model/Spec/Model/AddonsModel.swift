@@ -83,7 +83,7 @@ enum AddonsModel {
     "manifests",
     \.manifests,
     .distinct(Codec<ManifestSource>.manifestSource.asLocalPath),
-    change: .limited("A field that the API server keeps immutable; delete that object first.")
+    change: .limited("An immutable field; delete that object first.")
   ) {
     "Kubernetes objects to apply: YAML or JSON files, directories of them, or https URLs with a "
       + "digest. Objects that you remove here are deleted from the cluster."

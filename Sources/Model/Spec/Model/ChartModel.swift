@@ -76,7 +76,7 @@ enum ChartModel {
       .oneOrList(of: valuesSource),
       none: [],
       absent: "the chart's defaults",
-      change: .limited("A field that the API server keeps immutable; delete that object first.")
+      change: .limited("An immutable field; delete that object first.")
     ) {
       "The chart's values, inline or in files that are relative to this file. Later ones override "
         + "earlier ones."

@@ -92,7 +92,7 @@ enum ClusterModel {
       \.controlPlane.endpoint,
       .endpoint,
       absent: "nodes find the control planes by themselves",
-      change: .limited("An endpoint that does not lead to the API.", otherwise: .keptByKubeconfigs)
+      change: .limited("An endpoint that does not reach the API.", otherwise: .keptByKubeconfigs)
     ) {
       "The load balancer or virtual address of the API, for nodes and users. Its port is 6443 by "
         + "default."
@@ -103,7 +103,7 @@ enum ClusterModel {
       .integer(Ports.all, example: Endpoint.defaultPort),
       absent: "the port of the endpoint, or 6443",
       change: .limited(
-        "A port where the load balancer would not find the API.",
+        "A port that the load balancer does not forward to.",
         otherwise: .keptByKubeconfigs
       )
     ) { "The port on which the API servers listen." },

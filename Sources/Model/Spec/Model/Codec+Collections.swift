@@ -90,7 +90,7 @@ extension Codec {
     )
   }
 
-  /// A list of different items.
+  /// A list without duplicates.
   static func distinct<Item: Sendable & CustomStringConvertible>(
     _ item: Codec<Item>,
     minimum: Int = 0

@@ -6,7 +6,7 @@ import YAML
 /// Reads and writes values of one type, and describes what the file may contain for them.
 struct Codec<Value: Sendable>: Sendable {
   let shape: Shape
-  /// Reads a node; nil after recording an error.
+  /// Decodes a node; returns nil after recording an error.
   let read: @Sendable (YAMLNode, SpecPath, inout DecodingContext) -> Value?
   let write: @Sendable (Value) -> JSONValue
 
@@ -100,7 +100,7 @@ extension Codec where Value: CustomStringConvertible {
 }
 
 extension Codec where Value == String {
-  /// A text that `pattern` describes completely.
+  /// A string that `pattern` fully validates.
   static func word(
     _ noun: String,
     example: String,

@@ -10,10 +10,10 @@ import Foundation
 #endif
 
 extension Codec where Value == String {
-  /// An SSH destination: an address, a name, or an alias of ssh_config.
+  /// An SSH destination: an address, a name, or an ssh_config alias.
   static var sshAddress: Self {
     text(
-      "an address, a host name, or a name of ssh_config",
+      "an address, a host name, or an ssh_config alias",
       example: "192.0.2.11",
       pattern: "^[A-Za-z0-9_:][A-Za-z0-9_.:-]*$"
     ) { (text) throws(ParseError) in
@@ -52,7 +52,7 @@ extension Codec where Value == String {
     ) { (text) throws(ParseError) in
       if let rule = HostKeyRule(text) { return rule.description }
       if text.contains("SHA256:") || text.contains("MD5:") {
-        throw ParseError("is not a whole fingerprint: give SHA256: and its 43 characters")
+        throw ParseError("is not a complete fingerprint: give SHA256: and its 43 characters")
       }
       // A line of known_hosts has a name before the key.
       var words: [Substring] = text.split(separator: " ")
@@ -63,7 +63,7 @@ extension Codec where Value == String {
     }
   }
 
-  /// Jump hosts with commas between them, or as a list.
+  /// Jump hosts, as a comma-separated string or a list.
   static var jump: Self {
     let several = Codec<[String]>.list(of: jumpText, minimum: 1)
     return Self(
@@ -78,7 +78,7 @@ extension Codec where Value == String {
 
   private static var jumpText: Self {
     text(
-      "a list of hosts as ssh -J takes it",
+      "a list of hosts in ssh -J format",
       example: "admin@bastion.example.com",
       pattern: "^[^\\s-][^\\s]*$",
       maximumLength: 1024
@@ -130,7 +130,7 @@ extension Codec where Value == String {
   }
 }
 
-/// The parts of an ssh destination; none may begin with a dash, which ssh would take for an option.
+/// The parts of an ssh destination; none may begin with a dash, which ssh would parse as an option.
 enum SSHSyntax {
   /// The first test key of RFC 8032, section 7.1: well-formed, but not a real host's key.
   static let exampleKey =

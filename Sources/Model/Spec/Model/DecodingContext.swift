@@ -30,12 +30,12 @@ struct DecodingContext {
     places[path] = position
   }
 
-  /// Notes which key of the file gives `path` its value.
+  /// Records which key in the file supplies the value of `path`.
   mutating func note(_ path: SpecPath, from origin: Origin) {
     origins[path] = origin
   }
 
-  /// Whether the file has the key in that place, and not in `hostDefaults` or a group.
+  /// Whether the key is set directly at this path, rather than in `hostDefaults` or a group.
   func isOwn(_ path: SpecPath) -> Bool { isWritten(path) && origin(path).path == path }
 
   private func origin(_ path: SpecPath) -> Origin {

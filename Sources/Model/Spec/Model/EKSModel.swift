@@ -99,7 +99,7 @@ enum EKSModel {
         .url(example: "https://sts.example"),
         absent: "the region's",
         change: .applied
-      ) { "STS. Tokens name it too, unless it is a VPC endpoint; EKS accepts only names of STS." }
+      ) { "STS. Tokens name it too, unless it is a VPC endpoint; EKS accepts only STS names." }
     ),
     .optional(
       "hybrid",
@@ -195,11 +195,11 @@ extension Codec where Value == String {
     }
   }
 
-  /// A certificate as text or, as EKS's API has it, in base64.
+  /// A certificate in PEM, or base64-encoded as the EKS API returns it.
   static var certificateAuthority: Self {
     let begin = "-----BEGIN CERTIFICATE-----"
     return text(
-      "a certificate in PEM, or that in base64",
+      "a certificate in PEM, or base64-encoded PEM",
       example: "LS0tLS1CRUdJTiBDRVJUSUZJQ0FURS0tLS0tCg==",
       pattern: "^(\(begin)|LS0t)",
       maximumLength: 65536

@@ -3,7 +3,7 @@
 import Values
 import YAML
 
-/// One key of a mapping: its name, meaning, target and codec, and what a change of it does.
+/// One key of a mapping: its name, description, target and codec, and the effect of changing it.
 ///
 /// The decoder, the JSON Schema, the reference and the examples all come from values of this type;
 /// defaults are those of the spec's own types.
@@ -70,7 +70,7 @@ struct Field<Root: Sendable>: Sendable {
 
   /// A key that is required only in some cases, which a rule checks.
   ///
-  /// `none` is the value that stands for its absence.
+  /// `none` is the sentinel value for an absent key.
   static func conditional<Value: Sendable & Equatable>(
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,

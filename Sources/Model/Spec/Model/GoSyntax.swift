@@ -10,7 +10,7 @@ enum GoSyntax {
     return ["0", "f", "F", "false", "False", "FALSE"].contains(text) ? false : nil
   }
 
-  /// `strconv.ParseInt`, with the base 10 or with that of a prefix.
+  /// `strconv.ParseInt`, in base 10 or in the base that a prefix selects.
   static func integer(_ text: String) -> Int128? {
     let digits = unsigned(text).lowercased().filter { $0 != "_" }
     let bases: [String: Int] = ["0x": 16, "0o": 8, "0b": 2]

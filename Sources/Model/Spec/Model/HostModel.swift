@@ -45,7 +45,7 @@ enum HostModel {
     maximumLength: 63
   )
 
-  /// The keys that differ from host to host, besides `ssh.address`.
+  /// The keys that are unique to each host, besides `ssh.address`.
   static let ownKeys = ["name", "nodeIP"]
 
   /// The keys of `hostDefaults` and of a group.
@@ -145,10 +145,10 @@ enum HostModel {
       absent: "from ssh_config, or 22",
       change: .nextRun
     ) {
-      "The port of sshd."
+      "The SSH port."
     },
     .optional("user", \.user, .sshUser, absent: "from ssh_config", change: .nextRun) {
-      "The user to log in as: root, or one who may use sudo."
+      "The user to log in as: root, or a user with sudo access."
     },
     .optional(
       "identityFile",

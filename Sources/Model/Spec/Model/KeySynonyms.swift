@@ -2,7 +2,7 @@
 
 /// The names that other installers use for keys and values, for hints in errors.
 enum KeySynonyms {
-  /// The spec's keys below `spec` with their other names, in lower case and without `_` and `-`.
+  /// Synonyms for the keys below `spec`, in lower case and without `_` and `-`.
   private static let keys: KeyValuePairs<String, [String]> = [
     "hosts": ["nodes", "machines"],
     "hosts[].name": ["hostname", "nodename"],

@@ -23,7 +23,7 @@ enum MaintenanceModel {
       change: .nextRun
     ) { "The networks in which new machines must have their addresses." },
     .required("max", \.maximum, .integer(0...5000, example: 10), change: .applied) {
-      "The number of members above which no machine is admitted."
+      "The maximum number of members; no further machines are admitted."
     },
     .defaulted("removeAfter", \.removeAfter, .integer(1...43200), change: .nextRun) {
       "Minutes without a heartbeat after which a member is removed."
@@ -35,7 +35,7 @@ enum MaintenanceModel {
       none: [],
       absent: "the public key of `ssh.identityFile`",
       change: .nextRun
-    ) { "The SSH keys that the user data authorizes: those of the operators and of the service." },
+    ) { "The SSH keys that the user data authorizes: the operators' and the service's." },
     .optional(
       "providerID",
       \.providerID,

@@ -3,7 +3,7 @@
 import Values
 
 extension Codec where Value == String {
-  /// A DNS label, such as the cluster's name: it becomes a directory and a context's name.
+  /// A DNS label, such as the cluster's name, which is used as a directory name and a context name.
   static var label: Self {
     name(
       "a name of lower-case letters, digits and dashes",
@@ -15,7 +15,8 @@ extension Codec where Value == String {
 
   /// A node's name.
   ///
-  /// It becomes the value of the label kubernetes.io/hostname: hence 63 and not 253.
+  /// It becomes the value of the kubernetes.io/hostname label, so the limit is 63 characters, not
+  /// 253.
   static var nodeName: Self {
     name(
       "a DNS name of lower-case letters, digits, dashes and dots",
@@ -43,7 +44,7 @@ extension Codec where Value == String {
     }
   }
 
-  /// The name of an admission plugin; which ones there are depends on the release.
+  /// The name of an admission plugin; the available plugins depend on the release.
   static var admissionPlugin: Self {
     word(
       "the name of an admission plugin",

@@ -4,25 +4,25 @@ import Values
 
 /// The syntax of names: DNS (RFC 1123) and Kubernetes (apimachinery/pkg/util/validation).
 enum NameSyntax {
-  /// `[a-z0-9]` with dashes inside, at most 63.
+  /// Whether the text is `[a-z0-9]` with inner dashes, at most 63 characters.
   static func isLabel(_ text: some StringProtocol) -> Bool {
     let bytes = Array(text.utf8)
     return (1...63).contains(bytes.count) && bytes.first != dash && bytes.last != dash
       && bytes.allSatisfy { $0.isLowercaseLetter || $0.isDigit || $0 == dash }
   }
 
-  /// Labels with dots between, at most 253.
+  /// Whether the text is dot-separated labels, at most 253 characters.
   static func isSubdomain(_ text: some StringProtocol) -> Bool {
     text.utf8.count <= 253
       && text.split(separator: ".", omittingEmptySubsequences: false).allSatisfy { isLabel($0) }
   }
 
-  /// A subdomain that cannot be taken for an address: its last label is not a number.
+  /// A subdomain that cannot be mistaken for an IP address: its last label is not a number.
   static func isHostName(_ text: some StringProtocol) -> Bool {
     isSubdomain(text) && text.split(separator: ".").last?.utf8.allSatisfy(\.isDigit) == false
   }
 
-  /// The name part of a label or taint: letters, digits, and `-_.` inside, at most 63.
+  /// The name part of a label or taint: letters, digits and inner `-_.`, at most 63 characters.
   static func isQualifiedName(_ text: some StringProtocol) -> Bool {
     let bytes = Array(text.utf8)
     guard (1...63).contains(bytes.count), let first = bytes.first, let last = bytes.last else {

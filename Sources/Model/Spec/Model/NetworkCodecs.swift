@@ -23,7 +23,7 @@ extension Codec where Value == CIDR {
         let prefix = Int(parts[1]), (0...address.family.width).contains(prefix)
       else { return nil }
       throw ParseError(
-        "\(Excerpt.quoted(text)) is not a network: bits are set past its prefix",
+        "\(Excerpt.quoted(text)) is not a network: it has host bits set",
         suggestion: CIDR(base: address, prefix: prefix).description
       )
     }

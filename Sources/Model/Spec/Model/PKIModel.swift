@@ -35,7 +35,7 @@ enum PKIModel {
     ) {
       SpecExample.hostHoursNote
     },
-    // Clients of Kubernetes read a new certificate within five minutes, which must fit into a third
+    // Kubernetes clients reload a new certificate within five minutes, which must fit into a third
     // of the lifetime.
     .optional(
       "leafMinutes",
@@ -44,7 +44,7 @@ enum PKIModel {
       absent: "leafHours counts",
       change: .applied
     ) {
-      "How long both kinds are valid in minutes instead, to try unattended renewal."
+      "The lifetime of both kinds in minutes instead of hours, to test unattended renewal."
     },
     .optional(
       "userAuthorities",

@@ -61,7 +61,7 @@ extension Codec where Value == String {
   /// A registry name, as it appears at the start of image names.
   static var registryName: Self {
     text(
-      "a registry's host, perhaps with a port",
+      "a registry host with an optional port",
       example: "registry.example.com:5000",
       pattern: "^\(TextFormat.subdomainPattern)(:[0-9]{1,5})?$",
       maximumLength: 259
@@ -86,7 +86,7 @@ extension Codec where Value == String {
 extension Codec where Value == RegistryMirror {
   static var registryMirror: Self {
     text(
-      "a registry, perhaps with a path",
+      "a registry with an optional path",
       example: "registry.example.com:5000/docker-hub",
       pattern: "^\(TextFormat.subdomainPattern)(:[0-9]{1,5})?(/[a-z0-9._/-]+)?$",
       maximumLength: 512
@@ -94,7 +94,7 @@ extension Codec where Value == RegistryMirror {
       let (host, path) = try RegistrySyntax.parts(of: text)
       if path == "v2" || path.hasPrefix("v2/") {
         throw ParseError(
-          "the API's own v2 is not part of the path",
+          "omit the API prefix v2 from the path",
           suggestion: RegistryMirror(registry: host, path: String(path.dropFirst(3))).description
         )
       }
@@ -107,7 +107,7 @@ extension Codec where Value == RegistryMirror {
 
 /// The syntax of registry names and repository paths (distribution/reference).
 private enum RegistrySyntax {
-  /// Names of Docker Hub that no image's name begins with.
+  /// Docker Hub host names that are never used as an image name prefix.
   private static let hubs: Set = [
     "hub.docker.com", "index.docker.io", "registry-1.docker.io", "registry.hub.docker.com",
   ]
@@ -134,7 +134,7 @@ private enum RegistrySyntax {
     return (host, String(text[slash...].dropFirst()))
   }
 
-  /// A host name or IPv4 address, with a port or without.
+  /// A host name or IPv4 address, with an optional port.
   ///
   /// In an image name, a first part without a dot or a port is read as a Docker Hub namespace.
   static func isRegistry(_ text: String) -> Bool {

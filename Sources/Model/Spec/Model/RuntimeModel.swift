@@ -76,7 +76,7 @@ enum RuntimeModel {
       "How images and containers are stored."
     },
     .defaulted("registries", \.registries, .distinct(.registry), change: .applied) {
-      "Registries for images whose name has none, in this order."
+      "Registries to search for unqualified image names, in this order."
     },
   ]
 

@@ -34,7 +34,7 @@ extension SettingType {
     case .int32: "must be a whole number up to \(Int32.max), without a unit"
     case .int64: "must be a whole number, without a unit"
     case .uint32: "must be a whole number from 0 to \(UInt32.max), without a unit"
-    case .uint64: "must be a whole number from 0 on, without a unit"
+    case .uint64: "must be a non-negative whole number, without a unit"
     case .number: "must be a number, such as 50 or 0.5"
     case .duration: "must be a duration with the units h, m, s or ms, such as 120s or 1h30m"
     case .quantity: "must be a quantity, such as 2, 500m or 64Ki"

@@ -5,7 +5,7 @@ import Values
 import YAML
 
 extension Codec where Value == FlagValues {
-  /// Flags by name; a value that the component accepts stays as written, also `0755` and `1.10`.
+  /// Flags by name; values that the component accepts stay as written, including `0755` and `1.10`.
   static func flags(of names: SettingNames, example: JSONValue) -> Self {
     let scalars: [JSONValue] = ["string", "number", "boolean"]
     let values: JSONValue = [
@@ -25,7 +25,7 @@ extension Codec where Value == FlagValues {
             return context.flagValue(entry.value, path, type).map { [$0] }
           }
           if items.isEmpty { context.reject(path, "is empty: give a value, or remove the key") }
-          // etcd would get the items as one value with commas.
+          // etcd would receive the items as one comma-separated value.
           if names == .etcdFlags, type != nil, items.count > 1 {
             context.reject(path, "must be one value, not a list")
           }

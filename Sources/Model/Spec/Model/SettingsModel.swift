@@ -203,7 +203,7 @@ enum SettingsModel {
       \.runtime.containerd.config,
       .configuration("tables and keys of config.toml", example: ["debug": ["level": "warn"]]),
       change: .deferred(
-        "Running pods keep the settings of containers until `kubewright reboot`.",
+        "Running pods keep their container settings until `kubewright reboot`.",
         .settings(["plugins"])
       )
     ) { "Additional containerd configuration, in config version 2." }

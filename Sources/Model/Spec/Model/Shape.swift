@@ -14,7 +14,7 @@ indirect enum Shape: Sendable {
   /// One item, or a list of them.
   case oneOrList(Self)
   case either(Self, Self)
-  /// One value, or two with a comma between them.
+  /// One value, or two comma-separated values.
   case perFamily(Self)
   /// A mapping with user-defined keys.
   case map(keys: Self, values: Self)
@@ -56,7 +56,7 @@ struct FieldShape: Sendable {
     case defaulted(JSONValue)
     /// An optional key, with a clause that describes the behavior if it is absent.
     case optional(String)
-    /// A mapping that may be left out, because all its keys may.
+    /// A mapping that may be omitted, because all its keys are optional.
     case group
   }
 
@@ -69,7 +69,7 @@ struct FieldShape: Sendable {
   /// Whether `null` removes an inherited value of the key, and of the keys inside it.
   var isRemovable = false
   var isInExamples = false
-  /// Whether a text can stand for the mapping.
+  /// Whether a string is accepted as shorthand for the mapping.
   var mayBeText = false
 
   var isRequired: Bool {

@@ -35,7 +35,7 @@ enum SystemModel {
       .list(of: .record(start: HostFileSpec(path: ""), file), identity: \.path),
       change: .applied
     ) {
-      "Files that belong to root. A file that they replace is restored when you remove the entry."
+      "Root-owned files. A file that they replace is restored when you remove the entry."
     },
     .defaulted(
       "hostAliases",
@@ -109,8 +109,7 @@ enum SystemModel {
     maximumLength: 64
   )
 
-  /// A slash stands for a dot in the name of an interface, and `*` for any part of that name, as
-  /// in sysctl.d(5).
+  /// In an interface name, a slash replaces a dot and `*` is a wildcard, as in sysctl.d(5).
   private static let sysctlName = Codec<String>.word(
     "a sysctl's name",
     example: "vm.max_map_count",
@@ -147,7 +146,7 @@ enum SystemModel {
   ) { $0.utf8.contains(0) ? nil : $0 }
 
   private static let mode = Codec<FileMode>.text(
-    "a mode of octal digits",
+    "an octal mode",
     example: "0755",
     pattern: "^0?[0-7]{3}$"
   ) { text in

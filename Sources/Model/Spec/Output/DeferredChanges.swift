@@ -2,7 +2,7 @@
 
 import Values
 
-/// Finds the edits of a spec that `up` alone does not apply everywhere.
+/// Finds the spec changes that `up` alone does not fully apply.
 package enum DeferredChanges {
   /// Returns a warning for each such key, which says how to finish its change.
   package static func warnings(from previous: ClusterSpec, to wanted: ClusterSpec) -> [String] {
@@ -43,7 +43,7 @@ package enum DeferredChanges {
 }
 
 extension FieldShape {
-  /// A mapping that is left out has the defaults of its keys.
+  /// Returns the key's value; an omitted mapping has the defaults of its keys.
   fileprivate func value(in mapping: JSONValue?) -> JSONValue? {
     if mapping == nil, case .defaulted(let usual) = presence { return usual }
     return mapping?[key]

@@ -8,7 +8,7 @@ import YAML
 struct ExampleWriter {
   /// Keys that are written even with their default value, because users should check them.
   private static let shown: Set<String> = ["extraSANs", "podCIDR", "serviceCIDR"]
-  /// Keys that have their comment in a short file too, because their value involves a trade-off.
+  /// Keys that are commented even in a short file, because their value involves a trade-off.
   private static let alwaysExplained: Set<String> = ["hostHours"]
   private static let width = 96
 

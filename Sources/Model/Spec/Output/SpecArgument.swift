@@ -7,8 +7,8 @@ import Values
 extension SSHSpec {
   /// Parses `[USER@]HOST[:PORT]`; returns nil for anything else.
   ///
-  /// The host is a name, an alias of ssh_config or an address. Before a port, an IPv6 address
-  /// stands in brackets.
+  /// The host is a name, an ssh_config alias or an address. An IPv6 address that is followed by a
+  /// port must be in brackets.
   package init?(argument: String) {
     let at = argument.lastIndex(of: "@")
     let user = at.map { String(argument[..<$0]) }
@@ -32,6 +32,6 @@ extension SSHSpec {
 }
 
 extension ClusterSpec {
-  /// Whether `text` is valid as the name of a cluster, and as that of a host.
+  /// Whether `text` is valid both as a cluster name and as a host name.
   package static func isName(_ text: String) -> Bool { NameSyntax.isLabel(text) }
 }

@@ -113,7 +113,7 @@ package enum SpecExample {
 
   /// Returns the roles of a host in a new cluster of `count` hosts.
   package static func roles(ofHost index: Int, among count: Int) -> Set<Role> {
-    // Two members of etcd survive no more failures than one, and five slow down each write.
+    // Two etcd members tolerate no more failures than one, and five slow down each write.
     index < (count < 3 ? 1 : 3) ? Set(Role.allCases) : [.worker]
   }
 

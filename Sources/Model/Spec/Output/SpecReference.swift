@@ -46,7 +46,7 @@ private struct Page {
     text += (text.isEmpty ? "" : "\n") + lines.joined(separator: "\n") + "\n"
   }
 
-  /// Returns a line in lines of at most 100 columns; rows of tables stay whole.
+  /// Wraps a line at 100 columns; table rows are not wrapped.
   private static func wrapped(_ line: Substring) -> String {
     guard !line.hasPrefix("|") else { return String(line) }
     let indent = line.hasPrefix("- ") ? "  " : ""
@@ -114,7 +114,7 @@ private struct Page {
   }
 }
 
-/// The words for a key's value and default, in Markdown.
+/// Describes a key's value and default in Markdown.
 enum KeyDescription {
   static func choices(in shape: Shape, key: String) -> [([Choice], String)] {
     switch shape {

@@ -4,7 +4,7 @@ import Values
 
 /// The JSON Schema of cluster.yaml.
 package enum SpecSchema {
-  /// Returns a schema of draft 2020-12, for editors that complete and check the file.
+  /// Returns a draft 2020-12 schema, for completion and validation in editors.
   ///
   /// The decoder rejects everything that the schema rejects, and more.
   package static func jsonSchema() -> String {

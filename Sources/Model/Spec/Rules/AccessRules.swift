@@ -45,7 +45,7 @@ enum AccessRules {
 
   private static let oidc = SpecPath("spec", "controlPlane", "oidc")
 
-  /// Whether one name can have both prefixes.
+  /// Whether a name can match both prefixes.
   private static func overlap(_ one: String, _ other: String) -> Bool {
     one.hasPrefix(other) || other.hasPrefix(one)
   }
@@ -71,7 +71,7 @@ enum AccessRules {
         context.warning(
           path,
           "can name the same users or groups as \(twin.issuerURL): give each its own "
-            + "usernamePrefix and groupsPrefix, so that none begins with that of the other"
+            + "usernamePrefix and groupsPrefix, so that no prefix starts with another"
         )
       }
     }

@@ -70,7 +70,7 @@ package struct AuditPolicyCheck {
   private mutating func check(policy: YAMLNode) {
     let keys = ["apiVersion", "kind", "metadata", "rules", "omitStages", "omitManagedFields"]
     guard isMapping(policy, "the policy", keys: keys) else { return }
-    // These two keys may have any case, and the kind may be missing.
+    // These two keys are case-insensitive, and the kind may be missing.
     let version = policy.entries.last { $0.key.lowercased() == "apiversion" }?.value
     let kind = policy.entries.last { $0.key.lowercased() == "kind" }?.value
     let current = Catalog.standard.fact(.auditPolicyAPIVersion, at: minor)

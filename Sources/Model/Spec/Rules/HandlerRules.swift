@@ -47,7 +47,7 @@ enum HandlerRules {
         context.error(path["runtime"], "is missing: a custom handler needs the path of its runtime")
       case .gvisor:
         guard let runtime = handler.runtime, ShimName(path: runtime) == nil else { continue }
-        context.error(path["runtime"], "is not a shim: name containerd-shim-runsc-v1, not runsc")
+        context.error(path["runtime"], "is not a shim: use containerd-shim-runsc-v1, not runsc")
       case .clearContainers where host.runtime.engine != .crio:
         context.error(path["type"], "Clear Containers work with CRI-O only: use kata")
       case .clearContainers:

@@ -24,7 +24,7 @@ enum NetworkRules {
     !unusable.contains { $0.contains(address) }
   }
 
-  /// Returns the IP families of the first address or network that the spec has.
+  /// Returns the IP families of the first address or network in the spec.
   static func statedFamilies(_ spec: ClusterSpec, _ context: DecodingContext) -> [IPAddress.Family]?
   {
     if let host = spec.hosts.first(where: { $0.nodeIP != .unspecified }) {
@@ -288,6 +288,6 @@ extension ClusterSpec {
       return "kube-router needs Kubernetes 1.21 or newer, not \(minor)"
     }
     return network.proxyMode == .userspace
-      ? "kube-proxy's mode userspace hides the clients of services from kube-router" : nil
+      ? "kube-proxy's userspace mode hides client addresses from kube-router" : nil
   }
 }

@@ -9,7 +9,7 @@ package enum OwnedContainerdSettings {
     owned.first { zip($0.keys, keys).allSatisfy { $0 == $1 } }?.advice
   }
 
-  /// The setting that names the directory with the settings of registries.
+  /// The setting for the registry configuration directory.
   package static let registryDirectory: [String] = cri + ["registry", "config_path"]
 
   /// Kubewright's values, which a spec may repeat.

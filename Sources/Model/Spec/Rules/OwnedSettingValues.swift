@@ -12,13 +12,13 @@ package struct OwnedSettingValues {
   private let spec: ClusterSpec
   private let host: HostSpec?
 
-  /// The kubelet has values only with a `host`.
+  /// Kubelet values are available only if `host` is given.
   package init(_ spec: ClusterSpec, on host: HostSpec? = nil) {
     self.spec = spec
     self.host = host
   }
 
-  /// Returns the values by name; the name of a field has dots between its levels.
+  /// Returns the values by name; field names are dotted paths.
   package func all(among names: SettingNames) -> [String: JSONValue] {
     guard var values = computed(among: names) else { return [:] }
     for row in names.settings where row.value != nil { values[row.name] = row.value }
@@ -123,7 +123,7 @@ package struct OwnedSettingValues {
 }
 
 extension HostSpec {
-  /// Whether the settings of the kubelet or of containerd name the cgroup driver systemd.
+  /// Whether the kubelet's or containerd's settings specify the systemd cgroup driver.
   package var namesCgroupDriver: Bool {
     kubelet.config["cgroupDriver"] != nil || kubelet.flags["cgroup-driver"] != nil
       || runtime.containerd.settings.contains { $0.keys == OwnedContainerdSettings.systemdCgroup }

@@ -33,7 +33,7 @@ enum PortRules {
 
   private static let nodePorts = SpecRule(
     "Before Kubernetes 1.14, the node ports contain neither the API servers' port nor one of those. "
-      + "Later, Kubewright keeps services from getting them."
+      + "Later, Kubewright never assigns them to services."
   ) { spec, context in
     guard context.isSound(nodePortsPath) else { return }
     let range = spec.network.nodePorts
@@ -54,16 +54,16 @@ enum PortRules {
 
   /// With firewalld, a port in `clusterPorts` is closed to all other clients.
   private static let clusterPorts = SpecRule(
-    "`clusterPorts` contain no port of SSH or etcd. Node ports among them cause a warning."
+    "`clusterPorts` contain no SSH or etcd port. Node ports among them cause a warning."
   ) { spec, context in
     let path = SpecPath("spec", "network", "clusterPorts")
     guard context.isSound(path) else { return }
     let ssh = [22] + spec.hosts.compactMap { $0.ssh?.port }
     for (index, port) in spec.network.clusterPorts.map(\.open).enumerated() {
       if !port.isUDP, ssh.contains(where: { port.ports.contains($0) }) {
-        context.error(path[index], "contains the port of SSH, which you must reach from outside")
+        context.error(path[index], "contains the SSH port, which must be reachable from outside")
       } else if !port.isUDP, port.ports.overlaps(OpenPort.etcd.ports) {
-        context.error(path[index], "contains a port of etcd, which pods must not reach")
+        context.error(path[index], "contains an etcd port, which pods must not reach")
       } else if spec.freeNodePorts.contains(where: { $0.overlaps(port.ports) }) {
         context.warning(path[index], "contains node ports, which workers open for everybody")
       }

@@ -67,7 +67,7 @@ extension ClusterSpec {
     guard errors.isEmpty else {
       throw Failure(
         .invalidInput,
-        "the spec does not fit the addresses of its hosts",
+        "the spec conflicts with the addresses of its hosts",
         why: errors.map(\.description).joined(separator: "\n"),
         remedy: "correct these keys, or choose other addresses with nodeInterface or nodeIP"
       )

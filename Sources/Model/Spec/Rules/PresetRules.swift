@@ -6,7 +6,7 @@ package import Values
 enum PresetRules {
   static let all = [version, entries, hostPorts, addresses]
 
-  /// Returns the spec in which the entries for presets have their namespaces.
+  /// Returns the spec with the namespaces of preset entries filled in.
   static func completed(_ spec: ClusterSpec, _ context: DecodingContext) -> ClusterSpec {
     var completed = spec
     for (index, chart) in spec.charts.enumerated()
@@ -93,7 +93,7 @@ enum PresetRules {
     if spec.network.cni == .cilium, spec.network.proxyMode != .none {
       context.error(
         .ingress,
-        "Cilium serves host ports only in place of kube-proxy: set network.proxy.mode to none"
+        "Cilium supports host ports only if it replaces kube-proxy: set network.proxy.mode to none"
       )
     }
   }

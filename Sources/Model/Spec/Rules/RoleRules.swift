@@ -50,7 +50,7 @@ enum RoleRules {
   }
 
   private static let quorum = SpecRule(
-    "At most 7 hosts have the role etcd. An even number causes a warning: one member less "
+    "At most 7 hosts have the role etcd. An even number causes a warning: one member fewer "
       + "tolerates as many failures."
   ) { spec, context in
     guard let members = count(.etcd, spec, context) else { return }

@@ -79,7 +79,7 @@ enum SystemRules {
       }
       for (key, value) in host.system.sysctls.sorted(by: <)
       where key.contains("*") && key.hasSuffix(".forwarding") && value != "1" {
-        context.error(path["sysctls"][key], "could stop the traffic of pods: name each interface")
+        context.error(path["sysctls"][key], "could block pod traffic: name each interface")
       }
       for key in ofProxy where proxySets && host.system.sysctls[key] != nil {
         context.error(

@@ -20,7 +20,7 @@ package struct OIDCSpec: Sendable, Equatable {
   package var requiredClaims: [String: String] = [:]
 }
 
-/// The holder of the cluster CA's key that signs approved certificate signing requests.
+/// Who holds the cluster CA's key and signs approved certificate signing requests.
 package enum RequestSigner: String, Sendable, CaseIterable {
   case `operator`
   case controllerManager = "controller-manager"
@@ -28,7 +28,8 @@ package enum RequestSigner: String, Sendable, CaseIterable {
 
 /// Metrics of the services that do not run as pods, for Prometheus in the cluster.
 package struct ComponentMetricsSpec: Sendable, Equatable {
-  /// The Helm release of kube-prometheus-stack, by which its ServiceMonitors select services.
+  /// The Helm release name of kube-prometheus-stack, which its ServiceMonitors use to select
+  /// services.
   package var release: String
 
   package init(release: String = "kube-prometheus-stack") {
@@ -45,7 +46,7 @@ extension ClusterSpec {
       ?? apiAddress
   }
 
-  /// Whether API servers get their settings for authentication as a file, and not as flags.
+  /// Whether API servers get their authentication settings from a file instead of flags.
   package var hasAuthenticationFile: Bool {
     Catalog.standard.has(.anonymousPaths, at: kubernetes.version.minor)
       || controlPlane.oidc.count > 1

@@ -67,12 +67,12 @@ package struct DNSSpec: Sendable, Equatable {
 
   /// nil: CoreDNS, unless the cluster already has another DNS.
   package var type: DNSType?
-  /// Servers for names outside the cluster; empty: those of the node.
+  /// Upstream servers for names outside the cluster; if empty, the node's name servers.
   package var upstreams: [DNSServer]
   package var stubDomains: [StubDomain]
-  /// Lines of the Corefile for the cluster's own server block.
+  /// Corefile lines for the cluster's own server block.
   package var plugins: String?
-  /// Further server blocks of the Corefile.
+  /// Additional Corefile server blocks.
   package var serverBlocks: String?
 
   package init(

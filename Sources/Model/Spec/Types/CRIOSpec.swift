@@ -7,7 +7,7 @@ package struct CRIOSpec: Sendable, Equatable {
   package var repository: RepositorySpec
   package var packages: [String]
   package var storageDriver: StorageDriver
-  /// Registries to search, in this order, for images whose name has none.
+  /// Registries to search, in this order, for unqualified image names.
   package var registries: [String]
 
   package init(

@@ -18,7 +18,7 @@ package struct ChartSpec: Sendable, Equatable {
   package var digest: Digest?
   /// The sources of values; later sources override earlier ones.
   package var values: [ValuesSource]
-  /// The path of a local chart as the spec has it, once `chart` is absolute.
+  /// The local chart's path as written in the spec, kept after `chart` is made absolute.
   private var written: WrittenPath = WrittenPath()
 
   /// A path as written, which does not affect the equality of specs.
@@ -27,7 +27,7 @@ package struct ChartSpec: Sendable, Equatable {
 
     static func == (_: Self, _: Self) -> Bool { true }
   }
-  /// The level that its namespace enforces; nil: the cluster's.
+  /// The Pod Security level that its namespace enforces; nil for the cluster's level.
   package var podSecurity: PodSecurity?
   /// Whether its hooks and later charts wait for its rollout.
   package var waits = true
@@ -35,7 +35,7 @@ package struct ChartSpec: Sendable, Equatable {
   package var manager = Manager.kubewright
   /// How Helm logs in to the repository.
   package var login: RegistryCredentials?
-  /// Whether the chart precedes even the presets' pod network.
+  /// Whether the chart is installed even before a preset's pod network.
   package var precedesPresets: Bool = false
   /// The fields that keep their live values; if nil, field manager names decide which fields belong
   /// to operators.
@@ -87,7 +87,7 @@ package struct ChartSpec: Sendable, Equatable {
     case skip
   }
 
-  /// Whether Kubernetes creates its namespace, which Kubewright then leaves alone.
+  /// Whether its namespace is built into Kubernetes, so that Kubewright does not modify it.
   package var isInBuiltInNamespace: Bool {
     ["default", "kube-system", "kube-public"].contains(namespace)
   }
@@ -119,7 +119,7 @@ package struct ChartSpec: Sendable, Equatable {
   /// Whether `chart` is a directory or an archive; an entry for a preset may leave it empty.
   package var isPath: Bool { repository == nil && !chart.isEmpty }
 
-  /// The chart and its version for plans, which are the same in every checkout.
+  /// The chart and its version as plans show them, independent of the checkout's location.
   package var origin: String { version.map { "\(chart) \($0)" } ?? written.text ?? chart }
 
   /// Returns the entry after `resolved` has replaced each of its paths.

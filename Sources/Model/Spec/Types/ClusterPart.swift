@@ -15,7 +15,7 @@ package enum ClusterPart: Sendable {
 }
 
 extension ClusterSpec {
-  /// Whether Kubewright takes care of a part, and not Amazon EKS or the user.
+  /// Whether Kubewright manages a part, rather than Amazon EKS or the user.
   package func manages(_ part: ClusterPart) -> Bool {
     controlPlane.eks == nil && (part != .podNetwork || network.podNetwork != nil)
   }

@@ -41,12 +41,12 @@ extension ClusterSpec {
     presets.first { $0.releases.contains { $0.name == name } }
   }
 
-  /// Whether the file, and not the catalog, decides the version of a preset's release.
+  /// Whether the spec, rather than the catalog, sets the version of a preset's release.
   package func choosesVersion(of release: Preset.Release, in preset: Preset) -> Bool {
     entry(of: release)?.isPath == true || writtenVersion(of: release, in: preset) != nil
   }
 
-  /// The charts to install, in this order, with those of the presets.
+  /// The charts to install, in order, including the presets' charts.
   ///
   /// A preset's release that does not come first is installed at the position of its entry in
   /// `charts`. Without an entry it comes last, because its pods may need the user's pod network or

@@ -61,7 +61,7 @@ package struct ClusterSpec: Sendable, Equatable {
 
   package var isEKS: Bool { controlPlane.eks != nil }
 
-  /// The issuer in the tokens of service accounts.
+  /// The issuer of service account tokens.
   package var tokenIssuer: String {
     controlPlane.tokenIssuer ?? "https://kubernetes.default.svc.\(network.dnsDomain)"
   }
@@ -92,7 +92,7 @@ package struct ClusterSpec: Sendable, Equatable {
       && hosts.lazy.filter { $0.roles.contains(.controlPlane) }.dropFirst().first != nil
   }
 
-  /// The DNS name that all members of etcd share; nil with one member, or with CAs of the user.
+  /// The DNS name that all etcd members share; nil with a single member, or with user-provided CAs.
   ///
   /// The user's CAs may forbid the name, or need a person to sign each certificate again.
   package var etcdName: String? {
@@ -133,14 +133,15 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   package var podSecurity: PodSecurity?
   /// The directory of static pods on control-plane hosts; nil: none.
   package var staticPodPath: String?
-  /// The issuer of service accounts' tokens; nil: the name of the API's service.
+  /// The service account token issuer; nil for the API's service name.
   package var tokenIssuer: String?
   /// Other issuers whose tokens stay valid.
   package var previousTokenIssuers: [String] = []
   package var apiServerFlags: FlagValues = [:]
   package var controllerManagerFlags: FlagValues = [:]
   package var scheduler = ComponentSettings()
-  /// The address that keepalived keeps on a host with a ready API server; nil: none.
+  /// The virtual IP that keepalived assigns to a host with a ready API server; nil if there is
+  /// none.
   package var virtualIP: IPAddress?
   /// The providers with which users and automation log in.
   package var oidc: [OIDCSpec] = []
@@ -271,7 +272,7 @@ package struct EtcdSpec: Sendable, Equatable {
   package var flags: FlagValues = [:]
 }
 
-/// The snapshots that each member of etcd makes by itself.
+/// The automatic snapshots of each etcd member.
 package struct SnapshotSpec: Sendable, Equatable {
   /// The interval between snapshots, in hours.
   package var hours: Int = 12
@@ -306,7 +307,7 @@ package struct ArtifactsSpec: Sendable, Equatable {
     case upload
   }
   package var delivery = Delivery.download
-  /// The port at which hosts copy binaries from each other; nil for the first free default port.
+  /// The port on which hosts copy binaries from each other; nil for the first free default port.
   package var relayPort: Int?
   /// See `Pins`.
   package var versions: [String: String]
@@ -324,7 +325,7 @@ package struct ArtifactsSpec: Sendable, Equatable {
 }
 
 extension ClusterSpec {
-  /// Returns a path of a spec as an absolute one.
+  /// Converts a path in a spec to an absolute path.
   ///
   /// Relative paths start at the directory of the spec, `file`, not at the working directory. A
   /// leading `~/` stands for `home`.

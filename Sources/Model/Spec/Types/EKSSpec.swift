@@ -4,7 +4,7 @@ package import Values
 
 /// The details of an Amazon EKS cluster that its workers need.
 ///
-/// Kubewright looks up those that are nil.
+/// Kubewright looks up the properties that are nil.
 package struct EKSSpec: Sendable, Equatable {
   /// Its name; nil: from the instance's tag `kubernetes.io/cluster/NAME`.
   package var cluster: String?
@@ -18,7 +18,7 @@ package struct EKSSpec: Sendable, Equatable {
   package var serviceCIDR: CIDR?
   /// The credential plugin of the kubelet.
   package var authenticator: Authenticator
-  /// The cloud provider; nil for the one that EKS's own nodes of that minor use.
+  /// The cloud provider; nil for the provider that EKS's own nodes use at that minor.
   package var cloudProvider: CloudProvider?
   /// The maximum number of pods on a node; nil: the number of pod addresses of the instance type.
   package var maxPods: Int?
@@ -68,11 +68,11 @@ package struct EKSSpec: Sendable, Equatable {
   package enum CloudProvider: String, Sendable, CaseIterable, Codable {
     /// The cloud controller manager that EKS runs.
     case external
-    /// The kubelet's own code for AWS, which kubelets up to 1.26 have.
+    /// The kubelet's in-tree AWS provider, available up to 1.26.
     case inTree = "in-tree"
   }
 
-  /// How the VPC CNI finds addresses for pods.
+  /// How the VPC CNI allocates pod addresses.
   package enum PodAddresses: String, Sendable, CaseIterable, Codable {
     case secondary
     case prefixes
@@ -80,7 +80,7 @@ package struct EKSSpec: Sendable, Equatable {
     case customPrefixes = "custom-prefixes"
   }
 
-  /// The versions of instance metadata that Kubewright may use.
+  /// The instance metadata service (IMDS) versions that Kubewright may use.
   package enum MetadataVersions: String, Sendable, CaseIterable, Codable {
     case any
     case v2

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// An additional way to run pods: a RuntimeClass in the cluster, and a table in the runtime's
+/// An additional runtime handler: a RuntimeClass in the cluster, and a table in the runtime's
 /// configuration.
 package struct HandlerSpec: Sendable, Equatable {
   /// The name that pods use in `runtimeClassName`.
@@ -33,7 +33,7 @@ package enum HandlerType: String, Sendable, CaseIterable, Codable {
   package var needsVirtualization: Bool { self == .kata || self == .clearContainers }
 }
 
-/// The parts of the name of a shim: `containerd-shim-NAME-VERSION`.
+/// The parts of a shim's name: `containerd-shim-NAME-VERSION`.
 package struct ShimName: Sendable, Equatable {
   /// `runsc`.
   package let name: String

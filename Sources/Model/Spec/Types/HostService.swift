@@ -5,7 +5,7 @@ import Values
 
 /// A service that hosts run as a systemd unit.
 ///
-/// Preflight, firewall rules, `status`, the checks of certificates and the planner read this table.
+/// Preflight checks, firewall rules, `status`, certificate checks and the planner read this table.
 package struct HostService: Sendable {
   /// The role of the hosts that run the service.
   package let role: Role
@@ -68,7 +68,7 @@ package struct OpenPort: Sendable, Hashable {
     case servers
     /// All hosts and pods: a pod reaches another node from the address of its own node.
     case cluster
-    /// All hosts and `podCIDR`, also if the user's pod network may have other addresses.
+    /// All hosts and `podCIDR`, even if the user's pod network may use other addresses.
     ///
     /// Other clients never connect, except with EKS, whose nodes Kubewright does not know.
     case members
@@ -103,7 +103,7 @@ package struct OpenPort: Sendable, Hashable {
     use: "the kubelet, from hosts of the control plane, and from pods that collect metrics"
   )
 
-  /// The ports of VXLAN, which the kernel keeps open after a pod network has stopped.
+  /// The VXLAN ports, which the kernel keeps open after a pod network has stopped.
   package static let previousTunnels: [Self] = [8472, 4789].map { (port: Int) -> Self in
     Self(ports: port...port, isUDP: true, clients: .tunnelEnds, use: "a former VXLAN tunnel")
   }

@@ -50,9 +50,9 @@ extension ClusterSpec {
 }
 
 extension HostSpec {
-  /// Returns the key of the file that gives the host a value: `spec.groups.edge.runtime.engine`.
+  /// Returns the spec key that supplies a host's value: `spec.groups.edge.runtime.engine`.
   ///
-  /// `keys` lead to the value within a host.
+  /// `keys` is the value's key path within a host.
   package func source(of keys: [String]) -> String {
     let holder = keys.indices.reversed().lazy.compactMap { sources.holders[Array(keys[...$0])] }
     return "\(holder.first ?? HostSources.own).\(keys.reduce(SpecPath()) { $0[$1] })"

@@ -9,7 +9,7 @@ package struct HostSpec: Sendable, Equatable {
   package var ssh: SSHSpec?
   /// `.unspecified` if instance metadata provides it, or until a session has looked it up.
   package var nodeIPs: PerFamily<IPAddress>
-  /// The interface whose address a host without `nodeIP` gets.
+  /// The interface whose address is used if the host has no `nodeIP`.
   package var nodeInterface: String?
   package var roles: Set<Role>
   package var profile: Profile?
@@ -43,7 +43,7 @@ package struct HostSpec: Sendable, Equatable {
     self.taints = taints
   }
 
-  /// The address that other hosts use: that of the first IP family.
+  /// The address that other hosts use, in the first IP family.
   package var nodeIP: IPAddress {
     get { nodeIPs.first }
     set { nodeIPs.first = newValue }
@@ -97,7 +97,7 @@ package struct SSHSpec: Sendable, Equatable, Codable {
 
 package struct RuntimeSpec: Sendable, Equatable {
   package var engine: RuntimeEngine
-  /// The minor of CRI-O; nil: that of Kubernetes.
+  /// The CRI-O minor; nil to match the Kubernetes minor.
   package var version: Minor?
   /// Settings for CRI-O only; nil: the defaults.
   package var crio: CRIOSpec?

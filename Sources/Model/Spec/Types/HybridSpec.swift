@@ -4,10 +4,10 @@ import Values
 
 /// How hosts outside AWS join an EKS cluster, as its hybrid nodes.
 ///
-/// Each host has a certificate, for which IAM Roles Anywhere gives it AWS credentials, or it is
+/// Each host either exchanges a certificate for AWS credentials through IAM Roles Anywhere, or is
 /// registered in AWS Systems Manager.
 package struct HybridSpec: Sendable, Equatable, Codable {
-  /// The authority that signed the hosts' certificates, as AWS knows it.
+  /// The ARN of the trust anchor: the CA that signed the hosts' certificates.
   ///
   /// It is nil, like the profile and the certificates, if AWS Systems Manager gives credentials.
   package var trustAnchorARN: String?

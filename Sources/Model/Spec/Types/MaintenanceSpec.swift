@@ -12,8 +12,7 @@ package struct MaintenanceSpec: Sendable, Equatable {
 
 package struct PatchSpec: Sendable, Equatable {
   package var window: WeeklyWindow = WeeklyWindow()
-  /// The number of days for which the maintenance service must have known a release before
-  /// installing it.
+  /// The number of days between the maintenance service first seeing a release and installing it.
   package var minimumAge: Int = 7
   package var reboots: Bool = true
 
@@ -34,7 +33,7 @@ package struct WeeklyWindow: Sendable, Equatable, CustomStringConvertible {
   private static let names: [String] = ["Mon", "Tue", "Wed", "Thu", "Fri", "Sat", "Sun"]
   private static let day: Int = 24 * 60
 
-  /// The days on which the window opens, from 0 for Monday.
+  /// The days on which the window opens, where Monday is 0.
   private var days: [Int] = []
   /// Minutes after midnight; an end that is not later than the start is on the next day.
   private var start: Int = 0

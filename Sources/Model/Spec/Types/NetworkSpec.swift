@@ -18,7 +18,7 @@ package struct NetworkSpec: Sendable, Equatable {
   /// Buckets of the kernel's connection tracking table, set when its module loads; nil: the
   /// kernel's default.
   package var conntrackBuckets: Int?
-  /// Networks outside the cluster for which firewalls open the ports of etcd and the kubelet.
+  /// External networks that firewalls allow to reach the etcd and kubelet ports.
   package var trustedSources: [CIDR] = []
   /// Further ports that firewalls open for hosts and pods.
   package var clusterPorts: [ClusterPort] = []
@@ -73,7 +73,7 @@ package struct NetworkSpec: Sendable, Equatable {
     set { nodePrefixes.first = newValue }
   }
 
-  /// Whether the first addresses of nodes, pods and services are IPv6 addresses.
+  /// Whether IPv6 is the primary IP family of nodes, pods and services.
   package var isIPv6: Bool { podCIDR.family == .ipv6 }
   /// Whether nodes, pods and services have IPv6 addresses.
   package var hasIPv6: Bool { podCIDRs.all.contains { $0.family == .ipv6 } }
@@ -98,7 +98,7 @@ package struct NetworkSpec: Sendable, Equatable {
 
   /// The first service address: `kubernetes.default`.
   package var apiServiceAddress: IPAddress { serviceCIDR.base.advanced(by: 1) }
-  /// The tenth service address, the usual one of the cluster's DNS.
+  /// The tenth service address, which the cluster's DNS uses by convention.
   package var dnsServiceAddress: IPAddress { serviceCIDR.base.advanced(by: 10) }
 }
 
@@ -109,7 +109,7 @@ package enum FlannelBackend: String, Sendable, CaseIterable, Codable {
 
   /// Returns the UDP port of WireGuard for an IP family.
   ///
-  /// flannel's default is 51820, where many hosts have a VPN of their own.
+  /// flannel defaults to port 51820, which many hosts already use for a VPN.
   package static func wireGuardPort(for family: IPAddress.Family) -> Int {
     family == .ipv6 ? 51831 : 51830
   }

@@ -10,7 +10,7 @@ package struct NodeSysctl: Sendable {
   package let isOptional: Bool
   package let reason: String
 
-  /// Whether another value breaks the node; different inotify limits do not.
+  /// Whether a different value breaks the node; different inotify limits do not.
   package var isNeeded: Bool { !key.hasPrefix("fs.") }
 
   package static func all(for network: NetworkSpec) -> [Self] {

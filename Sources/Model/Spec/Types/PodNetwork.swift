@@ -16,7 +16,7 @@ package enum CNIType: String, Sendable, CaseIterable, Codable {
 ///
 /// `Components/Network` has a file that renders each.
 package struct PodNetwork: Sendable {
-  /// Its line in the reference of cluster.yaml.
+  /// Its description in the cluster.yaml reference.
   let summary: String
   /// Connects the pod subnets of the workers; nil: Kubewright sets routes or tunnels.
   ///
@@ -28,11 +28,11 @@ package struct PodNetwork: Sendable {
   package var plugins: [String] = []
   /// The bridge on each node that pods are connected to.
   package var bridge = "cni0"
-  /// Other interfaces and chains of iptables that `reset` removes.
+  /// Other interfaces and iptables chains that `reset` removes.
   package var interfaces: [String] = []
   package var chainPrefixes: [String] = []
 
-  /// The ports through which workers exchange the packets of pods.
+  /// The ports that carry pod traffic between workers.
   package var ports: [OpenPort] { (daemon?.open ?? []) + [tunnel].compactMap(\.self) }
 
   /// The binaries that it needs besides the reference plugins.
@@ -67,7 +67,7 @@ extension NetworkSpec {
   /// The interface of the pod network `vxlan`.
   package static let tunnelInterface: String = "kubewright0"
 
-  /// The default port of Linux; the VXLAN of EOS itself uses 4789.
+  /// Linux's default VXLAN port; EOS uses 4789 for its own VXLAN.
   private static let vxlanPort: OpenPort = OpenPort(
     ports: 8472...8472,
     isUDP: true,
@@ -97,7 +97,7 @@ extension NetworkSpec {
   /// Whether Kubewright sets the routes between the hosts and the pods of other hosts.
   package var routesPods: Bool { cni == .bridge }
 
-  /// Whether Kubewright's pod network leaves out the hosts that are not workers.
+  /// Whether Kubewright's pod network excludes hosts that are not workers.
   var connectsOnlyWorkers: Bool { podNetwork != nil && !routesPods }
 }
 

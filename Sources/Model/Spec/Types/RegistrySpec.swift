@@ -6,8 +6,8 @@ package struct RegistrySpec: Sendable, Equatable {
   package var name: String
   /// Mirrors to try, in this order, before the registry itself.
   package var mirrors: [RegistryMirror]
-  /// A file with the CA of its certificate, absolute or relative to the spec; nil: the host already
-  /// trusts the CA.
+  /// The CA file for the registry's certificate, absolute or relative to the spec; nil if the host
+  /// already trusts the CA.
   package var caFile: String?
   /// The registry credentials; nil for anonymous access.
   package var login: RegistryCredentials?
@@ -27,15 +27,15 @@ package struct RegistrySpec: Sendable, Equatable {
     self.protocol = `protocol`
   }
 
-  /// The registry of images whose name has none.
+  /// The default registry for unqualified image names.
   package static let dockerHub = "docker.io"
 }
 
-/// A registry, or a path in one, with the images of another registry.
+/// A registry, or a path in a registry, that mirrors another registry's images.
 package struct RegistryMirror: Sendable, Hashable, CustomStringConvertible {
   /// The registry of the mirror.
   ///
-  /// Its own entry in the spec has the settings to connect and log in.
+  /// Its connection and login settings come from its own entry in the spec.
   package var registry: String
   /// The path prefix for the mirrored registry's images; may be empty.
   package var path: String = ""

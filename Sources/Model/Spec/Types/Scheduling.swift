@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 extension Taint {
-  /// The keys that keep ordinary pods off a control plane, and that system pods tolerate.
+  /// The taint keys that keep ordinary pods off a control plane, and that system pods tolerate.
   package static let controlPlaneKeys = [
     "node-role.kubernetes.io/control-plane", "node-role.kubernetes.io/master",
   ]

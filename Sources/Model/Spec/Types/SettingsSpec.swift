@@ -2,7 +2,7 @@
 
 package import Values
 
-/// Flags of a component by name, without dashes, each with one value or several.
+/// A component's flags by name, without dashes, each with one or more values.
 package typealias FlagValues = [String: [String]]
 
 /// The settings of a component that has flags and a configuration file.
@@ -21,7 +21,7 @@ package struct ContainerdSpec: Sendable, Equatable {
   package var source = Source.distribution
   /// The directory of images and containers; nil: keep the current directory.
   package var root: String?
-  /// Settings for version 2 of containerd's file.
+  /// Settings for containerd's configuration file, in version 2.
   package var config: JSONValue = [:]
 
   package init() {}
@@ -54,7 +54,7 @@ package struct HTTPProxySpec: Sendable, Equatable {
 }
 
 extension ClusterSpec {
-  /// The ports of the hosts' own services that lie among the node ports, ascending.
+  /// The ports of the hosts' own services that fall within the NodePort range, ascending.
   ///
   /// No Service may use these ports, because kube-proxy would redirect the host services' traffic
   /// to it.

@@ -2,7 +2,8 @@
 
 import Values
 
-/// The seconds that pods get when their host shuts down: the spec's, or else Kubewright's.
+/// The grace periods for pods when their host shuts down, in seconds: from the spec, or
+/// Kubewright's defaults.
 package struct ShutdownPeriods: Sendable {
   package static let totalField = "shutdownGracePeriod"
   package static let criticalField = "shutdownGracePeriodCriticalPods"
@@ -13,7 +14,7 @@ package struct ShutdownPeriods: Sendable {
   package let critical: Double
 
   package init(of kubelet: ComponentSettings) {
-    // Null leaves the field to the kubelet, whose default is 0.
+    // A null selects the kubelet's default, which is 0.
     func seconds(_ field: String) -> Double? {
       kubelet.config[field].map { $0.string.flatMap(GoSyntax.seconds) ?? 0 }
     }

@@ -26,7 +26,7 @@ package struct HostAlias: Sendable, Equatable {
   package var hostnames: [String]
 }
 
-/// A file of the user on a host; it has either `from` or `content`.
+/// A user-defined file on a host; it has either `from` or `content`.
 package struct HostFileSpec: Sendable, Equatable {
   package var path: String
   /// A file on the operator's machine, absolute or relative to the spec.
@@ -35,7 +35,7 @@ package struct HostFileSpec: Sendable, Equatable {
   /// nil: 0644, or 0600 for a secret.
   package var mode: FileMode?
   package var isSecret: Bool
-  /// Whether the host gets the clear text if `from` is encrypted with SOPS.
+  /// Whether the host gets the plaintext if `from` is encrypted with SOPS.
   package var decrypts = true
 
   package init(
@@ -53,7 +53,7 @@ package struct HostFileSpec: Sendable, Equatable {
   }
 }
 
-/// A file beside the spec whose contents hosts get.
+/// A file beside the spec that is copied to hosts.
 package struct NamedFile: Sendable, Hashable {
   package let path: String
   /// The key that names it, for messages.
@@ -69,7 +69,7 @@ package struct NamedFile: Sendable, Hashable {
 }
 
 extension ClusterSpec {
-  /// Local files that are copied to hosts, each once.
+  /// The local files that are copied to hosts, without duplicates.
   package var namedFiles: [NamedFile] {
     let files = (listedHosts + openGroups.map(\.template)).flatMap { host in
       host.system.files.compactMap { file in

@@ -5,7 +5,7 @@ import YAML
 
 /// A file that `extends` names.
 package struct BaseFile: Sendable {
-  /// Reads a path that is written like the other paths of the extending spec.
+  /// Reads a file whose path is relative to the extending spec, like that spec's other paths.
   package typealias Reader = @Sendable (_ path: String) throws -> BaseFile
 
   /// An ID that is the same for all paths that lead to this file.
@@ -22,7 +22,8 @@ package struct BaseFile: Sendable {
 struct BaseSpecs {
   private struct Layer {
     let root: YAMLNode
-    /// The file's directory as a path of the extending spec, with a final slash unless empty.
+    /// The file's directory relative to the extending spec, with a trailing slash unless it is
+    /// empty.
     let directory: String
   }
 
@@ -34,7 +35,7 @@ struct BaseSpecs {
   private static let maximumFiles: Int = 64
 
   private let reader: BaseFile.Reader
-  /// The directory of the extending spec in messages.
+  /// The extending spec's directory, as shown in messages.
   private let shownDirectory: String
   /// Each file once, after the files that it extends.
   private var layers: [Layer] = []

@@ -3,9 +3,10 @@
 import Values
 import YAML
 
-/// Finds the settings of the members of open groups, by reading the spec with one member of each.
+/// Resolves the settings of open group members, by decoding the spec with one sample member per
+/// group.
 ///
-/// So every rule for hosts applies to a group before a machine joins it.
+/// Every host rule therefore applies to a group before a machine joins it.
 enum GroupTemplates {
   /// Returns `groups` with their templates, and reports the errors that a member would cause.
   static func completed(

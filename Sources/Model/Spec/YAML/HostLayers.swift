@@ -72,7 +72,7 @@ struct HostLayers {
     }
   }
 
-  /// Reports the errors of a layer, also if no host uses the values; returns the usable layers.
+  /// Reports a layer's errors, even if no host uses its values; returns the usable layers.
   private func checked(_ layer: Layer, _ context: inout DecodingContext) -> [Layer] {
     guard case .mapping = layer.node.content else {
       _ = context.entries(of: layer.node, layer.path)
@@ -136,8 +136,8 @@ struct HostLayers {
 
   /// Returns the merged value at `path`, where later layers win; nil if the last layer removes it.
   ///
-  /// A null that removes nothing stays: it is an error, or it has a meaning for its key. So does an
-  /// empty value, which is more often a wrong indentation. `merging` would drop both.
+  /// A null that removes nothing is kept: it is either an error or meaningful for its key. An empty
+  /// value is kept too, because it usually means wrong indentation. `merging` would drop both.
   private static func merged(
     _ layers: [Layer],
     at path: SpecPath,
@@ -158,7 +158,7 @@ struct HostLayers {
       for (key, written) in Dictionary(grouping: layer.node.entries, by: \.key)
       where seen.insert(key).inserted {
         let value = merged(mappings.compactMap { $0[key] }, at: path[key], host: host, &context)
-        // The decoder reports keys that are given twice.
+        // The decoder reports duplicate keys.
         guard written.count == 1 else {
           entries += written
           continue

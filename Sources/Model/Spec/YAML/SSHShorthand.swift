@@ -5,7 +5,7 @@ import YAML
 
 /// `ssh: USER@ADDRESS:PORT`, the short form of a host's SSH settings.
 enum SSHShorthand {
-  /// Returns a host with the mapping that its text stands for, which merges like any other.
+  /// Returns the host with its `ssh` shorthand expanded to a mapping, which merges like any other.
   static func expanded(in host: YAMLNode) -> YAMLNode {
     guard let node = host["ssh"], let text = text(of: node), let ssh = SSHSpec(argument: text)
     else { return host }

@@ -13,8 +13,7 @@ package struct SpecResult: Sendable, Equatable {
   package var diagnostics: [Diagnostic]
   /// Set if the spec has `hostsFrom` and no errors so far: read it again with that file.
   package var pending: PendingSpec?
-  /// The spec with the content of `extends` and `hostsFrom` in their places; nil without these
-  /// keys.
+  /// The spec text with `extends` and `hostsFrom` expanded inline; nil if it has neither key.
   ///
   /// All code that stores or compares a spec uses this text.
   package var resolvedText: String?
@@ -37,8 +36,8 @@ package enum SpecReader {
 
   /// Reads the text of a file, which may be invalid in any way.
   ///
-  /// Messages call the file `file`. `hosts` is the file that `hostsFrom` names, and `bases` reads
-  /// the files that `extends` names.
+  /// `file` is the file's name in messages. `hosts` is the file that `hostsFrom` names, and `bases`
+  /// reads the files that `extends` names.
   package static func read(
     text: String,
     file: String,
@@ -90,7 +89,7 @@ package enum SpecReader {
     return YAMLWriter.text(of: inBlocks(root)) ?? ""
   }
 
-  /// Returns a valid `metadata.name`, whatever errors the other keys have.
+  /// Returns a valid `metadata.name`, regardless of errors in other keys.
   package static func clusterName(in text: String) -> String? {
     guard let name = (try? YAMLDocument.parse(text, file: ""))?["metadata"]?["name"] else {
       return nil
