@@ -47,7 +47,7 @@ import YAML
       deep += "a\(level): &a\(level) [*a\(level - 1)]\n"
     }
     #expect(
-      fault(wide)?.hasSuffix("repeat more than 1,000,000 keys and values (docs/limits.md)") == true
+      fault(wide)?.hasSuffix("expand to more than 1,000,000 keys and values (docs/limits.md)") == true
     )
     #expect(fault(deep) == "a:100:12: error: is nested more than 100 levels deep (docs/limits.md)")
   }
@@ -57,7 +57,7 @@ import YAML
     #expect(fault(text + String(repeating: "- *a\n", count: 60)) == nil)
     #expect(
       fault(text + String(repeating: "- *a\n", count: 20_000))
-        == "a:70:3: error: the aliases up to here repeat more than 32 MiB (docs/limits.md)"
+        == "a:70:3: error: the aliases up to here expand to more than 32 MiB (docs/limits.md)"
     )
     #expect(fault("%TAG ! tag:long\n---\na: !b c\n")?.contains("tag directives") == true)
   }

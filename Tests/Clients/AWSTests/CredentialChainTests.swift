@@ -195,7 +195,7 @@ struct CredentialChainTests {
     Case(
       name: "a process with an open quote",
       config: "[default]\ncredential_process = /bin/give 'a b",
-      failure: "open quote"
+      failure: "unclosed quote"
     ),
     Case(
       name: "a process that prints something else",

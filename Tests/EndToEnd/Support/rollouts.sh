@@ -32,7 +32,7 @@ agent_pod() { api GET /api/v1/namespaces/agent/pods | jq -r '.items[].metadata.u
 pod_security_works() {
   cp "$spec" "$work/plain.yaml"
   with_agent 'podSecurity: baseline'
-  check "up says why a chart gets no pods" refuses 1 "deployment/agent -n agent gets no pods" impatient_up
+  check "up says why a chart gets no pods" refuses 1 "deployment/agent -n agent cannot create pods" impatient_up
   check "it has shown the API server's warning" grep -F 'warns: would violate PodSecurity "baseline' "$work/refused.log"
   with_agent 'podSecurity: baseline, wait: false'
   check "with wait: false, up only warns" refuses 0 "podSecurity: privileged" impatient_up

@@ -170,6 +170,6 @@ import Values
     }
     let (objects, faults) = read(text)
     #expect(objects.isEmpty)
-    #expect(faults.first?.contains("repeat more than") == true)
+    #expect(faults.first?.contains("expand to more than") == true)
   }
 }

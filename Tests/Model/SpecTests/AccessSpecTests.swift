@@ -66,7 +66,7 @@ struct AccessSpecTests {
     ("oidc: [\(people), {issuerURL: 'https://c.d', clientID: k}]", "its own usernamePrefix"),
     ("oidc: {clientID: k}", "issuerURL: is missing"),
     ("oidc: {issuerURL: 'http://id.example', clientID: k}", "is not an https URL"),
-    ("oidc: {issuerURL: 'https://id.example/?a', clientID: k}", "no user, query or fragment"),
+    ("oidc: {issuerURL: 'https://id.example/?a', clientID: k}", "a user, query or fragment"),
     (
       "oidc: {issuerURL: 'https://id.example/.well-known/openid-configuration', clientID: k}",
       "did you mean 'https://id.example'?"

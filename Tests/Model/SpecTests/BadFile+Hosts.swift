@@ -63,7 +63,7 @@ extension BadFile {
         ("address: 192.0.2.2", "address: -oProxyCommand=x")
       ],
       expected: [
-        "c.yaml:25:18: error: spec.hosts[1].ssh.address: '-oProxyCommand=x' is not an address, a host name, or a name of ssh_config, such as 192.0.2.11"
+        "c.yaml:25:18: error: spec.hosts[1].ssh.address: '-oProxyCommand=x' is not an address, a host name, or an ssh_config alias, such as 192.0.2.11"
       ]
     ),
     Self(
@@ -78,7 +78,7 @@ extension BadFile {
         "c.yaml:26:15: error: spec.hosts[1].ssh.port: '0' is not a number from 1 to 65535",
         "c.yaml:27:15: error: spec.hosts[1].ssh.user: '-x' is not a user's name, such as admin",
         "c.yaml:28:23: error: spec.hosts[1].ssh.identityFile: '-i' is not a private key's file, such as ~/.ssh/id_ed25519",
-        "c.yaml:29:15: error: spec.hosts[1].ssh.jump: 'a,,b' is not a list of hosts as ssh -J takes it, such as admin@bastion.example.com",
+        "c.yaml:29:15: error: spec.hosts[1].ssh.jump: 'a,,b' is not a list of hosts in ssh -J format, such as admin@bastion.example.com",
       ]
     ),
     Self(
@@ -87,7 +87,7 @@ extension BadFile {
         ("        address: 192.0.2.2", "        address: 192.0.2.2\n        hostKey: SHA256:abc")
       ],
       expected: [
-        "c.yaml:26:18: error: spec.hosts[1].ssh.hostKey: is not a whole fingerprint: give SHA256: and its 43 characters"
+        "c.yaml:26:18: error: spec.hosts[1].ssh.hostKey: is not a complete fingerprint: give SHA256: and its 43 characters"
       ]
     ),
     Self(

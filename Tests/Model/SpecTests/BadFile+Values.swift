@@ -178,7 +178,7 @@ extension BadFile {
         ("podCIDR: 10.244.0.0/16", "podCIDR: 10.244.3.1/16")
       ],
       expected: [
-        "c.yaml:11:14: error: spec.network.podCIDR: '10.244.3.1/16' is not a network: bits are set past its prefix; did you mean '10.244.0.0/16'?"
+        "c.yaml:11:14: error: spec.network.podCIDR: '10.244.3.1/16' is not a network: it has host bits set; did you mean '10.244.0.0/16'?"
       ]
     ),
     Self(

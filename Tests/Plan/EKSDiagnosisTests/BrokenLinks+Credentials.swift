@@ -39,7 +39,7 @@ extension JoinDiagnosisTests {
       change: credential(1, metadata: .init(exitCode: 0, status: 403))
     ),
     .init(
-      "role is there",
+      "role is attached",
       "credentials for the role worker",
       "by hand",
       change: credential(1, metadata: .init(exitCode: 0, status: 200, role: "worker"))

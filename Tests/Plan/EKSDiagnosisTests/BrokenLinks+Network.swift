@@ -32,7 +32,7 @@ extension JoinDiagnosisTests {
         connection(6, "Could not resolve host: x", connected: false)(&found, &expected)
       }
     ),
-    .init("no file", "certificate authority is missing: /etc/kubernetes/pki/ca.crt") {
+    .init("no file", "certificate authority file is missing: /etc/kubernetes/pki/ca.crt") {
       found,
       expected in
       connection(77, "error setting certificate file")(&found, &expected)

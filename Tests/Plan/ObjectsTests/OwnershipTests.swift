@@ -157,7 +157,7 @@ struct OwnershipTests {
   }
 
   @Test(arguments: [
-    ("PersistentVolumeClaim", "spec.resources.requests.storage", "present size, 2Gi", false),
+    ("PersistentVolumeClaim", "spec.resources.requests.storage", "current size, 2Gi", false),
     ("CustomResourceDefinition", "status.storedVersions[0]", "kubectl replace", false),
     ("PersistentVolumeClaim", "spec.volumeName", "use the value", true),
   ])

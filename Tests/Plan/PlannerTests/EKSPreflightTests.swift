@@ -311,13 +311,13 @@ private let key: String = "kubernetes.io/cluster/prod"
     Tags(
       name: "of another value",
       tags: [key: "yes"],
-      says: ["w1: its instance's tag \(key) is neither owned nor shared: its value is 'yes'"]
+      says: ["w1: its instance's tag \(key) must be `owned` or `shared`: its value is 'yes'"]
     ),
     Tags(
       name: "another cluster's",
       tags: ["kubernetes.io/cluster/test": "owned"],
       says: [
-        "w1: its instance is tagged for another cluster than prod: test", "create-tags",
+        "w1: its instance is tagged for a cluster other than prod: test", "create-tags",
         "aws ec2 delete-tags --resources i-01 --tags 'Key=kubernetes.io/cluster/test' --region eu-west-1",
       ]
     ),

@@ -29,7 +29,7 @@ struct KeyChangeTests {
 
   private static let networks: [Edit] = [
     Edit("network.podCIDR", "is outside network.podCIDR") { $0.pods = "10.245.0.0/16" },
-    Edit("network.podCIDR", "one IP family and two") { $0.pods = "10.244.0.0/16,fd00::/48" },
+    Edit("network.podCIDR", "single-stack and dual-stack") { $0.pods = "10.244.0.0/16,fd00::/48" },
     Edit("network.podCIDR", nil) { $0.pods = "10.244.0.0/15" },
     Edit("network.serviceCIDR", "has the address 10.96.0.1") { $0.services = "10.97.0.0/16" },
     Edit("network.serviceCIDR", nil) { $0.services = "10.96.0.0/12" },

@@ -100,7 +100,7 @@ import Values
       let failure = try #require(throws: Failure.self) {
         try PodSubnets.allocate(for: new, recorded: recorded)
       }
-      #expect(failure.what.contains("cannot change between one IP family and two"))
+      #expect(failure.what.contains("cannot change between single-stack and dual-stack"))
     }
   }
 

@@ -82,7 +82,7 @@ import Values
     var facts = good()
     facts.addresses = host.nodeIPs.all
     let faults = Preflight.faults(cluster: cluster, facts: ["a": facts]).map(\.what)
-    #expect(faults.contains("is a switch, which cannot join a cluster with IPv4 and IPv6"))
+    #expect(faults.contains("is a switch, which cannot join a dual-stack cluster"))
     facts.addresses.removeLast()
     let absent = Preflight.faults(cluster: cluster, facts: ["a": facts]).map(\.what)
     #expect(absent.contains("does not have its nodeIP 2001:db8::1"))

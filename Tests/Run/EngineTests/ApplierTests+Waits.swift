@@ -86,7 +86,7 @@ extension ApplierTests {
         #expect(!isBroken)
       } catch let failure as Failure {
         #expect(isBroken && failure.kind == .deadline)
-        #expect(failure.what.contains("until b is Ready, which the last run has changed"))
+        #expect(failure.what.contains("until b is Ready after the last run's changes"))
       }
     }
   }

@@ -19,7 +19,7 @@ struct BinaryDeliveryTests {
       (.download, "a", "", "", "2 of 2 hosts copied binaries from a"),
       (
         .download, "", "", "b",
-        "a, b, c: cannot download, and get a copy (a: there is no connection)"
+        "a, b, c: cannot download; copying instead (a: there is no connection)"
       ),
       (.copy, "abc", "", "b", "2 of 2 hosts copied binaries from b"),
       (

@@ -80,7 +80,7 @@ import Values
       lists: ["/api/v1/namespaces/net/events": [event]]
     )
     let text = try #require(found).description
-    #expect(text.contains("daemonset/agent -n net gets no pods: violates PodSecurity") == isNamed)
+    #expect(text.contains("daemonset/agent -n net cannot create pods: violates PodSecurity") == isNamed)
     #expect(text.contains("podSecurity: privileged") == isNamed)
   }
 

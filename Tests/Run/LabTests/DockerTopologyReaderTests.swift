@@ -225,11 +225,11 @@ import Values
     ),
     (
       "[{endpoints: [\"a:eth0:10.0.0.7/8\"]}]",
-      "3:22: error: links[0].endpoints[0]: a management network cannot have the length /8"
+      "3:22: error: links[0].endpoints[0]: a management network cannot have the prefix length /8"
     ),
     (
       "[{endpoints: [\"cvp:eth1\", \"b:eth1\"]}]",
-      "'cvp' is a device of the kind cvp for docker-topo"
+      "'cvp' is a docker-topo cvp device"
     ),
     ("[{endpoint: [\"a:eth1\", \"b:eth1\"]}]", "did you mean 'endpoints'?"),
     ("[]", "3:8: error: links: a lab needs at least one link"),
@@ -313,7 +313,7 @@ import Values
     ),
     (
       "interface Management1\n   ip address 10.1.0.2/30",
-      "a management network cannot have the length /30", true
+      "a management network cannot have the prefix length /30", true
     ),
     (
       "hostname veos-l",

@@ -147,7 +147,7 @@ import Values
     ("{management: 10.0.0.1/24, hosts: [{name: a}]}", "'10.0.0.1/24' is not an IPv4 network"),
     (
       "{management: 10.0.0.0/8, hosts: [{name: a}]}",
-      "a management network cannot have the length /8"
+      "a management network cannot have the prefix length /8"
     ),
     (
       "{management: 10.0.0.0/29, hosts: [{name: a}, {name: b}, {name: c}, {name: d}, {name: e}, {name: f}]}",

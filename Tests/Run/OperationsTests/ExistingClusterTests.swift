@@ -249,7 +249,7 @@ import Values
   static let blockers = [
     Blocker("the cluster has more nodes: two") { try cluster(hosts: [1]) },
     Blocker("host-3: is not a node of the cluster") { try cluster(hosts: [1, 2, 3]) },
-    Blocker("none of these hosts runs a control plane of kubeadm, or one as systemd services") {
+    Blocker("none of these hosts runs a control plane from kubeadm or as systemd services") {
       try cluster(hosts: [2])
     },
     Blocker(
@@ -257,7 +257,7 @@ import Values
     ) {
       try cluster(apiServer: apiFlags + ["--token-auth-file=/etc/tokens"])
     },
-    Blocker("authorizes by Node,RBAC,Webhook, not Node,RBAC") {
+    Blocker("authorization mode is Node,RBAC,Webhook, not Node,RBAC") {
       try cluster(apiServer: apiFlags + ["--authorization-mode=Node,RBAC,Webhook"])
     },
     Blocker("its pods have IPv4 and IPv6 addresses, and its services IPv4") {
@@ -266,7 +266,7 @@ import Values
     Blocker("host-2: its node has IPv4 addresses, and its pods IPv4 and IPv6") {
       try cluster(apiServer: dualFlags, controllers: ["--cluster-cidr=10.200.0.0/16,fd00::/48"])
     },
-    Blocker("the pod network 10.200.0.1/16 is neither a network nor a pair") {
+    Blocker("the pod network 10.200.0.1/16 is neither a CIDR nor a CIDR pair") {
       try cluster(controllers: ["--cluster-cidr=10.200.0.1/16"])
     },
     Blocker("its etcd has settings that no key of the spec sets: --data-dir=/data") {
@@ -321,11 +321,11 @@ import Values
     ) {
       try cluster(worker: second(["--service-account-issuer=https://other"]))
     },
-    Blocker("host-2: its control plane differs from that of host-1: the key of service accounts") {
+    Blocker("host-2: its control plane differs from that of host-1: the service account key") {
       try cluster(others: ["sa.key": "a"], worker: second().merging(["sa.key": "b"]) { $1 })
     },
     // Root on a worker can write manifests.
-    Blocker("host-2: its control plane differs from that of host-1: the key of service accounts") {
+    Blocker("host-2: its control plane differs from that of host-1: the service account key") {
       try cluster(others: ["sa.key": "a"], worker: second())
     },
     Blocker("host-2: runs an etcd that is not among the --etcd-servers of the API servers") {

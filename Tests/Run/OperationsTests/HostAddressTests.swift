@@ -172,7 +172,7 @@ import Values
     ("ssh: a", ["a": "eth0=10.244.0.5/24"], "10.244.0.5 is inside spec.network.podCIDR"),
     ("ssh: a, nodeInterface: wg0", ["a": "eth0=192.0.2.1/24"], "on its nodeInterface wg0"),
     ("ssh: a", ["a": "flannel.1=10.1.0.0/32"], "has no unique address that the other hosts"),
-    ("ssh: a, kubelet: {flags: {node-ip: 10.0.0.1}}", ["a": "eth0=192.0.2.1/24"], "does not fit"),
+    ("ssh: a, kubelet: {flags: {node-ip: 10.0.0.1}}", ["a": "eth0=192.0.2.1/24"], "conflicts with"),
     ("ssh: a", ["b": ""], "no route to host"),
   ])
   func refuses(host: String, machines: [String: String], message: String) async throws {

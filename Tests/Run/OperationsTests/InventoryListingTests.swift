@@ -62,7 +62,7 @@ import Values
     ("hosts.ini", "[kube_node]\n", "has no hosts"),
     ("hosts.ini", "[kube_node]\r\nh[0:29999] a=hunter2\r\n", "ranges up to line 2"),
     ("hosts.ini", "[kube_node]\nh[001:999][a:z]\n", "ranges up to line 2"),
-    ("hosts.ini", "[kube_node]\n#h[0:29999]\n[x:children]\ny\n[y:children]\nx\n", "each other's"),
+    ("hosts.ini", "[kube_node]\n#h[0:29999]\n[x:children]\ny\n[y:children]\nx\n", "each other"),
     (
       "group_vars/all/x.yml",
       "x: " + String(repeating: "[", count: 150) + String(repeating: "]", count: 150),

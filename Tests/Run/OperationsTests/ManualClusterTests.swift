@@ -165,7 +165,7 @@ import Values
       text: encryption(bytes: "MDEyMzQ1Njc4OTAxMjM0NQ==")
     ),
     Blocker(
-      testDescription: "its etcd has its data below /k8s, where only root may write",
+      testDescription: "its etcd data is under /k8s, where only root may write",
       file: "closed",
       text: "/k8s"
     ),
@@ -186,7 +186,7 @@ import Values
       text: "malformed HTTP response"
     ),
     Blocker(
-      testDescription: "its etcd.service does not name the directory of its data",
+      testDescription: "its etcd.service does not set a data directory",
       etcdData: nil
     ),
   ]

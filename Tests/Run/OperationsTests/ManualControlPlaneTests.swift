@@ -125,12 +125,12 @@ import Values
       text: words(apiServer + " --service-node-port-range=1-2")
     ),
     Blocker(
-      testDescription: "differs from that of node-1: the key of service accounts",
+      testDescription: "differs from that of node-1: the service account key",
       file: "sa.key",
       text: "another"
     ),
     Blocker(
-      testDescription: "differs from that of node-1: the encryption of secrets",
+      testDescription: "differs from that of node-1: the Secret encryption settings",
       file: "encryption",
       text: "resources: [{resources: [secrets], providers: [{aescbc: {keys: [{name: a, "
         + "secret: MDEyMzQ1Njc4OTAxMjM0NTY3ODkwMTIzNDU2Nzg5MDE=}]}}]}]"
@@ -163,7 +163,7 @@ import Values
       text: nodes([1, 3, 4])
     ),
     Blocker(
-      testDescription: "node-4: nginx has the port 6443",
+      testDescription: "node-4: nginx listens on port 6443",
       listening: [ListeningPort(port: 6443, binary: "nginx")]
     ),
   ]

@@ -125,7 +125,7 @@ import Values
     (service(""), "ok: not tried: Traefik does not expose"),
     (service(#"\#(web), "type": "LoadBalancer""#, pending), "FAILED: Traefik's service has no"),
     (["/traefik/services": "{}"], "FAILED: Traefik has no service"),
-    (pod(ready: "False"), "FAILED: no pod of Traefik is ready"),
+    (pod(ready: "False"), "FAILED: no Traefik pod is ready"),
     (["/log": "http ingress ok 301"], "ok: HTTP 301 \(way): Traefik redirects"),
     (["/log": "http ingress failed 404"], "FAILED: HTTP 404 \(way): Traefik ignores"),
     (["/log": "http ingress failed 200"], "FAILED: HTTP 200 \(way): Traefik ignores"),

@@ -38,7 +38,7 @@ import Values
     // Kata of Fedora and RHEL boots the host's own kernel file.
     (
       own, "kernel: \(host) other\n", true,
-      "on a separate kernel, \(host) with another boot ID than the host's"
+      "on a separate kernel, \(host) with a boot ID that differs from the host's"
     ),
     // A process can choose what uname tells it.
     (own, "kernel: 2.6.61 boot\n", false, "untrusted pod on the host's kernel \(host)"),
