@@ -23,11 +23,13 @@ extension ClusterSession {
   ///
   /// Without `createsState`, a missing state directory is not created until `createState`. With
   /// `readsFirst`, `body` starts without waiting for the lock on previous control plane hosts, and
-  /// must call `confirmLock` before it writes.
+  /// must call `confirmLock` before it writes. With `requiresNewest`, `body` does not run if another
+  /// operator has stored a newer shared state.
   /// - Throws: `Failure` (`locked`) if another run has a lock; the errors of `body`.
   package func exclusively<Result: Sendable>(
     createsState: Bool = true,
     readsFirst: Bool = false,
+    requiresNewest: Bool = false,
     _ body: () async throws -> Result
   ) async throws -> Result {
     guard Self.claim == nil else { return try await body() }
@@ -47,7 +49,12 @@ extension ClusterSession {
     do {
       outcome = .success(
         try await Self.$claim.withValue(claim) {
-          try await OperatorLock.with(self, readsFirst: readsFirst, body)
+          try await OperatorLock.with(
+            self,
+            readsFirst: readsFirst,
+            requiresNewest: requiresNewest,
+            body
+          )
         }
       )
     } catch {

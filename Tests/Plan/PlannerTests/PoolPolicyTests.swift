@@ -159,6 +159,20 @@ struct PoolPolicyTests {
     #expect(!first.pauses(try Pool().machine("m", 2, key: 9), at: start), "it was reinstalled")
   }
 
+  @Test func aSilentMachineIsPausedForUpToFiveMinutes() throws {
+    let pool = Pool()
+    let machine = try pool.machine("m", 2)
+    var notes: [PoolNote] = []
+    for pause: Int64 in [15, 30, 60, 120, 240, 300, 300] {
+      let answers = [(machine: machine, answer: PoolPolicy.Response.silent("timed out"))]
+      notes =
+        pool.policy.plan(answers: answers, unreachable: [], withVolumes: [], after: notes).notes
+      let note = try #require(notes.first)
+      #expect(note.pauses(machine, at: pool.now.advanced(bySeconds: pause - 1)))
+      #expect(!note.pauses(machine, at: pool.now.advanced(bySeconds: pause)))
+    }
+  }
+
   /// Draws machines that start and end, reused addresses, partitions, and an operator who deletes nodes.
   @Test(arguments: 0..<50 as Range<UInt64>)
   func randomHistories(seed: UInt64) throws {

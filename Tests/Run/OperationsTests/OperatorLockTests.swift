@@ -187,6 +187,23 @@ import Foundation
     }
   }
 
+  @Test func `the service changes nothing with an outdated state`() async throws {
+    try await with("abc") { session in
+      try await session.withAppliedSpec {}
+      try scratch.write("2\n", to: "b/shared/version")
+      let text = await error { try await session.withAppliedSpec { Issue.record("it has run") } }
+      #expect(text.contains("state pull"))
+    }
+  }
+
+  @Test func `the service changes nothing after another spec was applied`() async throws {
+    try await with("a") { session in
+      try session.state.update { $0.agreedSpec = "another" }
+      let text = await error { try await session.withAppliedSpec { Issue.record("it has run") } }
+      #expect(text.contains("another spec was applied"))
+    }
+  }
+
   @Test func `a run stops if another has taken its lock`() async throws {
     try await locked("a") { state in
       let first = StateDirectory.sharing

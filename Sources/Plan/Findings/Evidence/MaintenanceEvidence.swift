@@ -2,6 +2,11 @@
 
 /// The status that `kubewright maintain` has reported.
 package struct MaintenanceEvidence: Sendable {
+  /// The remedy for a halt of automatic patches.
+  package static let haltRemedy: String =
+    "fix the cause, finish the run with `kubewright up` or `kubewright reboot --if-needed`, and then "
+    + "run `kubewright maintain --resume`"
+
   /// The seconds since the last report; nil if the service has never run.
   package var silentSeconds: Int64?
   /// The last error of each job that fails, by the job's name.

@@ -53,7 +53,7 @@ package struct Announcement: Sendable, Equatable {
     group.member(name, at: address, hostKey: hostKey, providerID: providerID, phase: phase)
   }
 
-  func isFrom(_ host: HostSpec) -> Bool {
+  package func isFrom(_ host: HostSpec) -> Bool {
     host.name == name && host.nodeIP == address && host.ssh?.hostKey == hostKey
       && host.membership?.group == group
   }

@@ -60,8 +60,24 @@ package struct PoolNote: Sendable, Equatable, Codable {
   ) {
     self.init(.failed, machine, reason, at: time)
     self.hostKey = hostKey
-    let previous: Int64? = notes.first { $0.machine == machine && $0.hostKey == hostKey }?.pause
-    pause = previous.map { 2 * min($0, 3 * 3600) } ?? 300
+    pause = nextPause(after: notes, within: 300...6 * 3600)
+  }
+
+  /// Refuses a machine that does not answer, and pauses it, because each login takes a timeout.
+  ///
+  /// The first pause ends before the next announcement, since the machine may still be booting.
+  init(silent machine: Announcement, _ reason: String, after notes: [Self], at time: Timestamp) {
+    self.init(.refused, machine.title, reason, at: time)
+    hostKey = machine.hostKey
+    pause = nextPause(after: notes, within: 15...300)
+  }
+
+  /// Returns twice the pause of the machine's previous note of this kind.
+  private func nextPause(after notes: [Self], within range: ClosedRange<Int64>) -> Int64 {
+    let previous: Self? = notes.first {
+      $0.kind == kind && $0.machine == machine && $0.hostKey == hostKey
+    }
+    return max(range.lowerBound, 2 * min(previous?.pause ?? 0, range.upperBound / 2))
   }
 
   package func pauses(_ announced: Announcement, at now: Timestamp) -> Bool {

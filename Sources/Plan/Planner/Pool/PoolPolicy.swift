@@ -11,6 +11,8 @@ package struct PoolPolicy: Sendable {
   package enum Response: Sendable, Equatable {
     case confirmed(isInstalled: Bool)
     case failed(String)
+    /// Nothing answers at the address.
+    case silent(String)
   }
 
   private let cluster: ClusterSpec
@@ -101,11 +103,12 @@ package struct PoolPolicy: Sendable {
   /// Returns the machines that join and the members that are removed.
   ///
   /// `answers` has the SSH login results of the machines without a `refusal`, oldest announcement
-  /// first.
+  /// first. `notes` are those of earlier runs.
   package func plan(
     answers: [(machine: Announcement, answer: Response)],
     unreachable: Set<String>,
-    withVolumes: Set<String>
+    withVolumes: Set<String>,
+    after notes: [PoolNote] = []
   ) -> PoolPlan {
     var plan: PoolPlan = PoolPlan()
     for member in suspects {
@@ -126,6 +129,10 @@ package struct PoolPolicy: Sendable {
         guard case .confirmed(let isInstalled) = answer, !isInstalled || !hasOwnNode(machine.name)
         else { continue }
         again.append(machine.host(in: group, phase: .joining))
+        continue
+      }
+      if case .silent(let why) = answer {
+        plan.notes.append(PoolNote(silent: machine, why, after: notes, at: now))
         continue
       }
       let replaced: [String] = cluster.members.filter { conflicts($0, with: machine) }.map(\.name)

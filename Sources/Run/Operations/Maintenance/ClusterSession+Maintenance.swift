@@ -7,6 +7,21 @@ import Planner
 import Spec
 import Values
 
+extension ClusterSession {
+  /// Runs `body` with the locks, if this session still has the newest state and the spec that was
+  /// applied last.
+  ///
+  /// Nobody reviews the changes of the service, and some of them precede every preflight check.
+  func withAppliedSpec<Value: Sendable>(_ body: () async throws -> Value) async throws -> Value {
+    try await exclusively(createsState: false, requiresNewest: true) {
+      guard try state.read().agreedSpec == specText else {
+        throw Failure(.locked, "another spec was applied in the meantime")
+      }
+      return try await body()
+    }
+  }
+}
+
 /// Reports on open groups and the unattended service for plans and `status`.
 extension ClusterSession {
   func maintenanceEvidence() async throws -> MaintenanceEvidence {
@@ -18,6 +33,7 @@ extension ClusterSession {
     evidence.errors = status.errors
     if let record = try state.read().patching, record.phase == .halted {
       evidence.halt = record.reason ?? ""
+      evidence.errors[MaintenanceLoop.Job.patches.rawValue] = nil
     }
     for note in status.notes where note.isRecent(at: now) {
       if note.kind != .held {
@@ -51,16 +67,30 @@ extension ClusterSession {
         record.hosts.first { $0.name == host.name }?.nodeIP ?? .unspecified
     }
     let hasMoved: Bool = JoinScript.servers(of: before) != JoinScript.servers(of: cluster)
-    let isEdited: Bool = cluster.openGroups.contains { group in
-      guard let old = before.openGroup(group.name) else { return false }
-      return old.authorizedKeys != group.authorizedKeys || old.providerID != group.providerID
-        || old.user != group.user
+    // Compare the paths of keys as they are written, because `previous` has no directory.
+    let now: ClusterSpec = SpecReader.read(text: specText ?? "", file: "").unchecked ?? cluster
+    let shared: [(old: OpenGroup, new: OpenGroup)] = now.openGroups.compactMap { group in
+      before.openGroup(group.name).map { (old: $0, new: group) }
     }
-    return keys + (hasMoved || isEdited ? cluster.userDataNotice : [])
+    let logins: [String] = shared.filter { before.logins(of: $0.old) != now.logins(of: $0.new) }
+      .map {
+        "existing members of \($0.new.name) keep their SSH keys: run the new join.sh on them, or "
+          + "replace them"
+      }
+    let isEdited: Bool =
+      !logins.isEmpty || shared.contains { $0.old.providerID != $0.new.providerID }
+    return keys + (hasMoved || isEdited ? cluster.userDataNotice : []) + logins
   }
 }
 
 extension ClusterSpec {
+  /// Returns the user that the group's user data authorizes, and the keys or their files.
+  fileprivate func logins(of group: OpenGroup) -> [String?] {
+    let keys: [String?] =
+      group.authorizedKeys.isEmpty ? [group.template.ssh?.identityFile] : group.authorizedKeys
+    return [group.user, maintenance.service?.identityFile] + keys
+  }
+
   /// The lines for a plan that invalidates the user data of open groups.
   var userDataNotice: [String] {
     guard !openGroups.isEmpty else { return [] }

@@ -8,7 +8,7 @@ package import Values
 
 /// Runs the jobs of `kubewright maintain` when they are due; it outlives the sessions.
 package actor MaintenanceLoop {
-  private enum Job: String, CaseIterable {
+  enum Job: String, CaseIterable {
     case state, certificates, groups, patches
 
     /// The time from one run to the next.
@@ -27,6 +27,7 @@ package actor MaintenanceLoop {
   private var lastRuns: [Job: Duration] = [:]
   private var errors: [String: String] = [:]
   private var hasFailedMachines: Bool = false
+  private var wasHalted: Bool = false
   /// Since when each job has waited for another operator.
   private var postponed: [Job: Duration] = [:]
   /// When hosts that have missed a change are tried next, and the pause after that.
@@ -53,6 +54,10 @@ package actor MaintenanceLoop {
     // The end of this scope cancels the heartbeats.
     async let _: Void = once ? () : sendHeartbeats(clients)
     let keys: Digest = try session.state.digest()
+    // After `maintain --resume`, the job must clear its error at once.
+    let isHalted: Bool = try session.state.read().patching?.phase == .halted
+    if wasHalted, !isHalted { lastRuns[.patches] = nil }
+    wasHalted = isHalted
     while true {
       for job in Job.allCases {
         let isDue: Bool = lastRuns[job].map { Time.now - $0 >= job.interval } ?? true
@@ -89,12 +94,20 @@ package actor MaintenanceLoop {
     try await MaintenanceStatus.write(value, as: key, to: clients)
   }
 
+  /// Whether a machine that is not a member has announced itself.
+  ///
+  /// Each member repeats its announcement every ten minutes, so in a large group those would keep
+  /// the service busy. They wait for the next regular run of the job.
   private func hasAnnouncements(_ session: ClusterSession, _ clients: ClusterClients) async
     -> Bool
   {
     guard errors[Job.groups.rawValue] == nil else { return false }
-    return (try? await PoolClient(clients).postings(of: session.cluster.openGroups))?.isEmpty
-      == false
+    let cluster: ClusterSpec = session.cluster
+    let postings: [PoolClient.Posting] =
+      (try? await PoolClient(clients).postings(of: cluster.openGroups)) ?? []
+    return postings.contains { posting in
+      (try? posting.content.get()).map { !cluster.members.contains(where: $0.isFrom) } ?? true
+    }
   }
 
   private func run(
@@ -166,7 +179,7 @@ package actor MaintenanceLoop {
       verifies: false,
       approval: approval
     )
-    switch try await operation.run() {
+    switch try await session.withAppliedSpec({ try await operation.run() }) {
     case .declined: return
     case .applied(_, _, let left), .unchanged(_, _, let left):
       // Machines of open groups disappear all the time, and the job `groups` removes them.

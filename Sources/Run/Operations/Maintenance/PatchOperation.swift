@@ -20,7 +20,7 @@ package struct PatchOperation: Sendable {
 
   /// Allows patches again after a halt; returns false if they have not halted.
   package func resume() async throws -> Bool {
-    try await session.exclusively(createsState: false) {
+    try await session.withAppliedSpec {
       guard try session.state.read().patching?.phase == .halted else { return false }
       try set(.idle)
       return true
@@ -57,7 +57,14 @@ package struct PatchOperation: Sendable {
   private func run(_ wanted: PatchSpec, installing release: KubernetesVersion?) async throws {
     let record: PatchRecord = try session.state.read().patching ?? PatchRecord()
     switch record.phase {
-    case .halted: return
+    case .halted:
+      // The error reaches `status` on machines that have not pulled the record of the halt.
+      throw Failure(
+        .state,
+        "automatic patches have halted",
+        why: record.reason,
+        remedy: MaintenanceEvidence.haltRemedy
+      )
     case .upgrading where record.spec == specDigest:
       // Resume even outside the maintenance window, because a half-upgraded cluster is worse.
       return try await guarded { try await upgrade(to: session.cluster.kubernetes.version) }
@@ -107,10 +114,7 @@ package struct PatchOperation: Sendable {
 
   /// Runs `body` with the locks; an error after the first change halts all later runs.
   private func guarded(_ body: () async throws -> Void) async throws {
-    try await session.exclusively(createsState: false) {
-      guard try session.state.read().agreedSpec == session.specText else {
-        throw Failure(.locked, "another spec was applied in the meantime")
-      }
+    try await session.withAppliedSpec {
       do { try await body() } catch {
         let hasBegun: Bool = try session.state.read().patching?.phase ?? .idle != .idle
         if hasBegun, !Task.isCancelled, !(error is CancellationError),

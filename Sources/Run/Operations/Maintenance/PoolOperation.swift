@@ -144,10 +144,10 @@ package struct PoolOperation: Sendable {
       else { return false }
       return postings.contains { !answered.contains($0.title) }
     }
-    return try await session.exclusively(createsState: false) {
+    return try await session.withAppliedSpec {
       // A member may have returned while the user was asked.
       let nodes: [String: PoolNode] = try await client.nodes()
-      guard isReady, try session.state.read().revocation == record.revocation,
+      guard try session.state.read().revocation == record.revocation,
         observedState.plan.removals.keys.allSatisfy({ nodes[$0] == observedState.nodes[$0] })
       else {
         throw Failure(.locked, "the cluster has changed in the meantime")

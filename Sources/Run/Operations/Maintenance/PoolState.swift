@@ -68,7 +68,8 @@ struct PoolState: Sendable {
     plan = policy.plan(
       answers: Array(zip(machines, answers)),
       unreachable: try await Self.silent(removable, connect),
-      withVolumes: withVolumes
+      withVolumes: withVolumes,
+      after: notes
     )
     plan.notes += refused
   }
@@ -109,7 +110,8 @@ struct PoolState: Sendable {
         else { return .failed("it has an outdated token; render the user data again") }
         return .confirmed(isInstalled: lines.contains("installed"))
       case .failure(let failure):
-        return .failed("no SSH login with the announced host key: \(failure.what)")
+        let reason: String = "no SSH login with the announced host key: \(failure.what)"
+        return failure.isAbsence ? .silent(reason) : .failed(reason)
       case .success, nil: return .failed("the machine at that address has not announced this")
       }
     }

@@ -25,14 +25,18 @@ extension ClusterSession {
         remedy: "run `kubewright \(earlier)` first"
       )
     }
-    var hasServer: Bool = false
+    var revoked: [Role] = []
     for name in hosts where record.revocation?.hosts.contains(name) != true {
-      if try await roles(of: name, in: record) != [.worker] { hasServer = true }
+      revoked += try await roles(of: name, in: record)
+    }
+    let applied: ClusterSpec? = record.agreedSpec.flatMap {
+      SpecReader.read(text: $0, file: "").unchecked
     }
     let wanted: RevocationRecord = RevocationRecord(
       hosts: hosts.distinct,
+      roles: revoked,
       includesOperator: includesOperator,
-      replacesAllKeys: hasServer || includesOperator
+      hasService: (cluster.maintenance.service ?? applied?.maintenance.service) != nil
     )
     return try Revocation(
       wanted,
@@ -81,5 +85,19 @@ extension ClusterSession {
     var session: Self = rest.hosts.count == cluster.hosts.count ? self : with(rest)
     session.distrust(Set(hosts))
     return session
+  }
+}
+
+extension RevocationRecord {
+  /// Creates the revocation of hosts that had these `roles`.
+  ///
+  /// The host of `maintenance.service` has a state directory and the passphrase of the shared state.
+  /// The service may have moved since, so with `hasService` every control plane counts as an operator.
+  init(hosts: [String], roles: [Role], includesOperator: Bool, hasService: Bool) {
+    self.init(
+      hosts: hosts,
+      includesOperator: includesOperator || hasService && roles.contains(.controlPlane),
+      replacesAllKeys: includesOperator || roles.contains { $0 != .worker }
+    )
   }
 }

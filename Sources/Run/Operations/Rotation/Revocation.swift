@@ -205,7 +205,17 @@ struct Revocation: Sendable {
       ),
       (
         isServer && isShared && !isOperator,
-        "The passphrase of the shared state, if somebody can guess it: run `kubewright revoke --operator`."
+        """
+        The passphrase of the shared state, if somebody can guess it or the host has run \
+        maintenance.service: run `kubewright revoke --operator`.
+        """
+      ),
+      (
+        isOperator && cluster.maintenance.service != nil,
+        """
+        The SSH key and the passphrase of maintenance.service: write the new ones to its files, and \
+        run `kubewright up`. The service does nothing until then.
+        """
       ),
       (
         isServer,

@@ -52,6 +52,7 @@ actor OperatorLock {
   static func with<Result: Sendable>(
     _ session: ClusterSession,
     readsFirst: Bool = false,
+    requiresNewest: Bool = false,
     _ body: () async throws -> Result
   ) async throws -> Result {
     guard try session.state.shared() != nil else { return try await body() }
@@ -70,6 +71,9 @@ actor OperatorLock {
       let isBooting: Bool = try session.state.read().reboot?.boots.isEmpty == false
       try await lock.begin(within: isBooting ? patience : .zero, readsFirst: readsFirst)
       try await shared.settle()
+      if requiresNewest, let version = await lock.tally().versions.values.max() {
+        try session.state.requireNewest(version)
+      }
       let result: Result
       do {
         result = try await StateDirectory.$sharing.withValue(sharing) { try await body() }

@@ -19,9 +19,7 @@ enum MaintenanceStopped: Rule {
     }
     let log: String = "read its log: `journalctl -u 'kubewright-maintain*'` on its machine"
     let halts: [Finding] = [found.halt].compactMap(\.self).map {
-      let remedy: String =
-        "fix the cause, then run `kubewright up` and `kubewright maintain --resume`"
-      return finding(.broken, "automatic patches have halted", $0, remedy)
+      finding(.broken, "automatic patches have halted", $0, MaintenanceEvidence.haltRemedy)
     }
     guard let seconds = found.silentSeconds else {
       guard evidence.cluster.needsMaintenance else { return halts }
