@@ -13,7 +13,7 @@ package struct PKIStore: Sendable {
   let issuance: Issuance
 
   /// - Parameters:
-  ///   - directory: the directory, `SPEC-FOLDER/.kubewright/NAME/pki`, whose parent must exist.
+  ///   - directory: the directory, `SPEC-DIRECTORY/.kubewright/NAME/pki`, whose parent must exist.
   ///   - issuance: the clock and the random numbers.
   package init(directory: String, issuance: Issuance = .system) {
     files = PKIFiles(root: directory)

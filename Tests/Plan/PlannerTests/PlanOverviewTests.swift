@@ -56,7 +56,7 @@ import Values
           w1, w2
             + packages: containerd
             + services: kubelet
-          + 1 program, 5 files, 1 sysctl, 3 API objects
+          + 1 binary, 5 files, 1 sysctl, 3 API objects
           + 3 keys and certificates, generated on this machine
 
         Changes to existing files and services

@@ -143,7 +143,7 @@ import Values
       try await output(0, "cat /etc/machine-id /etc/ssh/ssh_host_ed25519_key.pub") == identity
     )
     #expect(try await output(0, "cat /sys/class/net/eth1/carrier") == "0\n")
-    try await LabCables(lab: runner.lab).mend("veos-1:eth1")
+    try await LabCables(lab: runner.lab).reconnect("veos-1:eth1")
     #expect(try await reaches(1, "10.212.1.1"))
     #expect(try await runner.status().map(\.cut) == [[], []])
 

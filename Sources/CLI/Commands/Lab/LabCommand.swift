@@ -21,8 +21,8 @@ struct LabCommand: AsyncParsableCommand {
     abstract: "Run disposable test hosts on this machine.",
     subcommands: [
       LabUpCommand.self, LabDownCommand.self, LabStatusCommand.self, LabExecCommand.self,
-      LabRebootCommand.self, LabKillCommand.self, LabCutCommand.self, LabMendCommand.self,
-      LabSpecCommand.self, LabDrawCommand.self,
+      LabRebootCommand.self, LabKillCommand.self, LabCutCommand.self, LabReconnectCommand.self,
+      LabMendCommand.self, LabSpecCommand.self, LabDrawCommand.self,
     ]
   )
 }
@@ -299,9 +299,9 @@ struct LabCutCommand: ConsoleCommand {
   }
 }
 
-struct LabMendCommand: ConsoleCommand {
+struct LabReconnectCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
-    commandName: "mend",
+    commandName: "reconnect",
     abstract: "Reconnect a cable that was cut."
   )
 
@@ -311,6 +311,18 @@ struct LabMendCommand: ConsoleCommand {
   var end: String
 
   func run(_ console: Console) async throws {
-    try await LabCables(lab: topology.lab(console)).mend(end)
+    try await LabCables(lab: topology.lab(console)).reconnect(end)
   }
+}
+
+/// The previous name of `lab reconnect`.
+struct LabMendCommand: ConsoleCommand {
+  static let configuration: CommandConfiguration = CommandConfiguration(
+    commandName: "mend",
+    shouldDisplay: false
+  )
+
+  @OptionGroup var command: LabReconnectCommand
+
+  func run(_ console: Console) async throws { try await command.run(console) }
 }

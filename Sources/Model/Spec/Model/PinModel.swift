@@ -45,7 +45,7 @@ enum PinModel {
   }
 
   private static var binary: Codec<String> {
-    Codec<String>.text("a program", example: "runc", pattern: "^[a-z-]+$") {
+    Codec<String>.text("a component", example: "runc", pattern: "^[a-z-]+$") {
       (text) throws(ParseError) in
       if let software = Software(rawValue: text), software.hasOwnKey {
         throw ParseError("is unknown here: use spec.\(software.key)")
@@ -64,7 +64,7 @@ enum PinModel {
   }
 
   private static var download: Codec<String> {
-    Codec<String>.text("PROGRAM or PROGRAM/ARCH", example: "runc", pattern: "^[a-z0-9/-]+$") {
+    Codec<String>.text("BINARY or BINARY/ARCH", example: "runc", pattern: "^[a-z0-9/-]+$") {
       (text) throws(ParseError) in
       let name: String = String(text.prefix { $0 != "/" })
       try require(name, among: Software.allCases.map(\.rawValue))

@@ -111,13 +111,14 @@ package enum PlanOverview {
   private static func counted(_ plans: [HostPlan], credentials: Int, objects: Int) -> [String] {
     let ids = Set(plans.flatMap(\.changes).filter(isOnlyNew).map(\.id))
     let nouns = [
-      (Binary.kind, "program"), (File.kind, "file"), (ContainerImage.kind, "image"),
+      (Binary.kind, "binary"), (File.kind, "file"), (ContainerImage.kind, "image"),
       (Sysctl.kind, "sysctl"), (KernelModule.kind, "kernel module"), (SystemUser.kind, "user"),
     ]
     let counts =
       nouns.map { kind, noun in (ids.count { $0.kind == kind }, noun) } + [(objects, "API object")]
+    let plurals: [String: String] = ["binary": "binaries"]
     let keys = "  + \(credentials) keys and certificates, generated on this machine"
-    return PlanText.wrapped("  + ", counts.filter { $0.0 > 0 }.map { $0.counting($1) })
+    return PlanText.wrapped("  + ", counts.filter { $0.0 > 0 }.map { $0.counting($1, plural: plurals[$1]) })
       + (credentials > 0 ? [keys] : [])
   }
 }

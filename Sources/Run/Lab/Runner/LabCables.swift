@@ -19,7 +19,7 @@ package struct LabCables: Sendable {
   }
 
   /// Reconnects a cable that was cut.
-  package func mend(_ end: String) async throws {
+  package func reconnect(_ end: String) async throws {
     try await setCable(at: end, isCut: false)
   }
 
