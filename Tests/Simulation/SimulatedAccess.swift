@@ -91,7 +91,7 @@ struct SimulatedAccess: HostAccess, Transport {
 
   func bootID() async throws -> String? { try await answering().facts.bootID }
 
-  func run(_ work: Maintenance, of cluster: String, _ events: @escaping EventSink) async throws
+  func run(_ work: OSMaintenance, of cluster: String, _ events: @escaping EventSink) async throws
     -> ScriptResult
   {
     if case .reboot(let boot) = work { try await world.reboot(machine(), from: boot) }

@@ -34,7 +34,7 @@ package struct YAMLReader: ~Copyable {
 
   private init(_ text: String, _ file: String, _ rules: Rules, values: Limit) throws(YAMLError) {
     let text = try YAMLText(text, file: file)
-    try YAMLBudget.check(text, values: values)
+    try YAMLLimitChecker.check(text, values: values)
     let events = try YAMLEvents(text)
     _ = try events.next()
     self.events = events

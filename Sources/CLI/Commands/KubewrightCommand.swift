@@ -88,7 +88,7 @@ extension KubewrightCommand {
 
   /// Prints a usage error, and exits with its code.
   private static func refuse(_ message: String) -> Never {
-    let text: String = LineBreaks.message(message, columns: Terminal.errorColumns)
+    let text: String = LineWrapper.message(message, columns: Terminal.errorColumns)
     try? Terminal.write(text + "\n", to: STDERR_FILENO)
     exit(withError: ExitCode.validationFailure)
   }

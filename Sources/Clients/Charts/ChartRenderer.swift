@@ -89,7 +89,7 @@ package struct ChartRenderer: Sendable {
     let objects = pairs.map(\.first)
     let served = try await api?.resources(of: Set(objects.map(\.apiVersion)))
     let passwords = chart.values.passwords
-    let scopes = Scopes(defined: earlier + objects)
+    let scopes = KindScopeGuesser(defined: earlier + objects)
     for (index, object) in objects.enumerated() {
       let resource = served?[object]
       let isNamespaced = resource?.isNamespaced ?? scopes.isNamespaced(object.groupKind)
@@ -106,7 +106,7 @@ package struct ChartRenderer: Sendable {
     }
     let isDue = state == .due(state.operation)
     pairs = pairs.map { $0.marked(for: isDue ? chart.digest : nil) }
-    let (rendered, warnings) = try await DefinitionUpdate.select(
+    let (rendered, warnings) = try await CRDUpdate.select(
       from: GeneratedValues.keep(in: pairs, restartsPods: isDue),
       of: chart.spec,
       isDue: isDue,

@@ -22,7 +22,7 @@ extension ChartSpec {
       var spec: ChartSpec = self
       spec.version = candidate
       guard let archive = spec.archive else { break }
-      let known: Publication? =
+      let known: PublishedArtifact? =
         cluster.preset(ofChart: name)?.publication(ofChart: chart, version: archive.version)
       do {
         let path: String = try await artifacts.chart(

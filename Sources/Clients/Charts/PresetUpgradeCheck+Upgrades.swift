@@ -31,11 +31,11 @@ extension PresetUpgradeCheck {
   }
 
   /// Returns the workload that the release's operator updates.
-  func agent(ofVersion version: String?, values: JSONValue) -> PresetAgent? {
+  func agent(ofVersion version: String?, values: JSONValue) -> OperatorDaemonSet? {
     guard release.workload != nil, let place = preset.agent?.split(separator: "/"), place.count == 3
     else { return nil }
     let chosen: JSONValue? = preset.agentVersionValue.reduce(Optional(values)) { $0?[$1] }
-    return PresetAgent(
+    return OperatorDaemonSet(
       namespace: String(place[0]),
       name: String(place[2]),
       version: chosen == nil ? version.flatMap(KubernetesVersion.reported) : nil
@@ -43,6 +43,6 @@ extension PresetUpgradeCheck {
   }
 
   private static func minor(of workload: JSONValue) -> Minor? {
-    PresetAgent.versions(workload).compactMap(\.self).first?.minor
+    OperatorDaemonSet.versions(workload).compactMap(\.self).first?.minor
   }
 }

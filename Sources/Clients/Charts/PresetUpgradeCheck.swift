@@ -58,7 +58,10 @@ struct PresetUpgradeCheck: Sendable {
       try await Self.refuseOtherPools(among: rendered, get)
       var warnings: [String] = []
       for object in rendered where isWorkload(object) {
-        let versions = zip(PresetAgent.versions(live), PresetAgent.versions(object.content))
+        let versions = zip(
+          OperatorDaemonSet.versions(live),
+          OperatorDaemonSet.versions(object.content)
+        )
         for case (let old?, let new?) in versions {
           try check(from: old, to: new)
           guard old.minor < new.minor, let advice = release.minorAdvice else { continue }

@@ -33,7 +33,7 @@ extension KubernetesAPI {
       throw refused("POST", path, reply)
     }
     let refusal = ApplyResult.Rejection(status: reply.status, message: message)
-    guard !isDryRun || !refusal.isUntriable else { return nil }
+    guard !isDryRun || !refusal.rejectsDryRun else { return nil }
     return TerminalText.escape(answer?["details"]?["causes"]?[0]?["message"]?.string ?? message)
   }
 

@@ -41,7 +41,7 @@ package struct Catalog: Sendable {
 
   /// Returns when `--flag` was added and removed; nil if no supported minor of `component` accepts
   /// it.
-  package func record(flag: String, of component: KubernetesComponent) -> FlagRecord? {
+  package func record(flag: String, of component: KubernetesComponent) -> VersionAvailability? {
     table(of: component).records[flag]
   }
 
@@ -59,18 +59,18 @@ package struct Catalog: Sendable {
   }
 
   /// Returns when a field was added and removed; nil if no supported minor has it.
-  package func record(field: String, of kind: ConfigKind) -> FlagRecord? {
+  package func record(field: String, of kind: ConfigKind) -> VersionAvailability? {
     table(of: kind).records[field]
   }
 
   /// Whether `minor` has the feature.
   package func has(_ feature: Feature, at minor: Minor) -> Bool {
-    SpanTable.features.has(feature.rawValue, at: minor)
+    AvailabilityTable.features.has(feature.rawValue, at: minor)
   }
 
   /// Returns when the feature was added and removed, with the source.
-  package func record(of feature: Feature) -> FlagRecord? {
-    SpanTable.features.records[feature.rawValue]
+  package func record(of feature: Feature) -> VersionAvailability? {
+    AvailabilityTable.features.records[feature.rawValue]
   }
 
   /// Returns the fact's value at `minor`; empty if it does not exist there.
@@ -102,30 +102,30 @@ package struct Catalog: Sendable {
 
   /// The admission plugins that the API server knows at `minor`; it refuses to start for any other.
   package func admissionPlugins(at minor: Minor) -> Set<String> {
-    SpanTable.admissionPlugins.names(at: minor)
+    AvailabilityTable.admissionPlugins.names(at: minor)
   }
 
   /// Returns the admission plugins that `minor` enables by default.
   package func defaultAdmissionPlugins(at minor: Minor) -> Set<String> {
-    SpanTable.defaultAdmissionPlugins.names(at: minor)
+    AvailabilityTable.defaultAdmissionPlugins.names(at: minor)
   }
 
   /// Returns when an admission plugin was added and removed; nil if no supported minor has it.
-  package func record(ofAdmissionPlugin plugin: String) -> FlagRecord? {
-    SpanTable.admissionPlugins.records[plugin]
+  package func record(ofAdmissionPlugin plugin: String) -> VersionAvailability? {
+    AvailabilityTable.admissionPlugins.records[plugin]
   }
 
   /// The modes of kube-proxy on Linux at `minor`; nftables needs a feature gate before
   /// `Feature.nftablesProxy`.
   package func proxyModes(at minor: Minor) -> Set<String> {
-    SpanTable.proxyModes.names(at: minor)
+    AvailabilityTable.proxyModes.names(at: minor)
   }
 
-  private func table(of component: KubernetesComponent) -> SpanTable {
+  private func table(of component: KubernetesComponent) -> AvailabilityTable {
     SettingNames.flags(component).table
   }
 
-  private func table(of kind: ConfigKind) -> SpanTable { SettingNames.fields(kind).table }
+  private func table(of kind: ConfigKind) -> AvailabilityTable { SettingNames.fields(kind).table }
 }
 
 /// The Kubernetes components whose flags the catalog has.

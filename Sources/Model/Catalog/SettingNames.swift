@@ -54,7 +54,7 @@ package enum SettingNames: Sendable, Hashable {
     table.records.keys.contains { $0.hasPrefix("\(field).") }
   }
 
-  var table: SpanTable {
+  var table: AvailabilityTable {
     switch self {
     case .flags(.apiServer): .apiServer
     case .flags(.controllerManager): .controllerManager
@@ -74,6 +74,6 @@ package enum SettingNames: Sendable, Hashable {
 extension Catalog {
   /// Returns the only value that components of `minor` accept for a feature gate; nil if both work.
   package func lockedValue(ofGate gate: String, at minor: Minor) -> Bool? {
-    [true, false].first { SpanTable.lockedFeatureGates.has("\(gate)=\($0)", at: minor) }
+    [true, false].first { AvailabilityTable.lockedFeatureGates.has("\(gate)=\($0)", at: minor) }
   }
 }

@@ -34,7 +34,7 @@ struct SpecDraft {
   private var slotsOfPaths: [SpecPath: [Int]] = [:]
   /// Tracks which input settings are handled; converters use the draft's methods instead of this
   /// property.
-  var sourceSettings = SourceSettings()
+  var sourceSettings = InputCoverage()
   /// The texts of new private files beside the spec, by name.
   private(set) var files: [String: String] = [:]
   /// The names of the `files` that contain no user data, and so are not private.

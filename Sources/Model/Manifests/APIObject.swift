@@ -74,7 +74,7 @@ package struct APIObject: Sendable, Equatable {
     return Failure(
       text == nil ? .step : .invalidInput,
       "\(place)\(title): \(what)",
-      why: ObjectMask(self).redacting(message: why)
+      why: ObjectRedactor(self).redacting(message: why)
     )
   }
 }

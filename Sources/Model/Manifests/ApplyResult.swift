@@ -33,7 +33,7 @@ package enum ApplyResult: Sendable, Equatable {
     }
 
     /// Whether the object's namespace or kind does not exist (yet).
-    package var isMissingGround: Bool { status == 404 }
+    package var isNotFound: Bool { status == 404 }
     /// Whether admission or authorization denies the request.
     package var isForbidden: Bool { status == 403 }
     /// Whether validation rejects the value of a field.
@@ -44,7 +44,7 @@ package enum ApplyResult: Sendable, Equatable {
         && (field?.hasSuffix(".nodePort") == true || field?.hasPrefix("spec.clusterIP") == true)
     }
     /// Whether a webhook does not support dry runs.
-    package var isUntriable: Bool {
+    package var rejectsDryRun: Bool {
       status == 400 && (message.contains("dry run") || message.contains("dryRun"))
     }
     /// Whether a retry may succeed, because the server of a webhook or an API is not ready yet.

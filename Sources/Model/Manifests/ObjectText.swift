@@ -67,7 +67,7 @@ package enum ObjectText {
     func plain(_ content: JSONValue) -> JSONValue {
       withoutSetLabel(essence(of: hiding(object.generated, in: content)))
     }
-    let pair = ObjectMask(object, replacing: old).apply(to: (old.map(plain), plain(new)))
+    let pair = ObjectRedactor(object, replacing: old).apply(to: (old.map(plain), plain(new)))
     return (pair.old.map(yaml), yaml(pair.new ?? .null))
   }
 

@@ -10,7 +10,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-extension PKIRun {
+extension PKIDraftBuilder {
   /// Returns the three CAs: existing ones, the user's, and new ones for the rest.
   mutating func completeAuthorities() async throws -> [AuthorityName: Authority] {
     var present: [AuthorityName: ParsedCertificate] = [:]

@@ -139,7 +139,7 @@ extension PKIStore {
       next.certificate.certificate != present.certificate
     else { return nil }
     let authority = Authority(name: name, certificate: next.certificate, key: next.key)
-    try PKIRun(cluster: cluster, files: files, issuance: issuance)
+    try PKIDraftBuilder(cluster: cluster, files: files, issuance: issuance)
       .check(authority, path: next.certificatePath)
     return next.certificate
   }

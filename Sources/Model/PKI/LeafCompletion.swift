@@ -38,7 +38,7 @@ private enum LeafState: Sendable {
   case pending(PendingLeaf)
 }
 
-extension PKIRun {
+extension PKIDraftBuilder {
   /// Returns all leaf certificates, and issues those that are missing or not valid.
   mutating func completeLeaves(
     _ authorities: [AuthorityName: Authority]

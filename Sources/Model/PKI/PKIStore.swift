@@ -27,7 +27,7 @@ package struct PKIStore: Sendable {
   /// lifetime only to new CAs. Certificates that an external CA has to sign are placeholders.
   /// - Throws: `Failure` (`state`) if a file is damaged or a CA is not valid.
   package func draft(cluster: ClusterSpec) async throws -> PKIOutcome {
-    var run = PKIRun(cluster: cluster, files: files, issuance: issuance)
+    var run = PKIDraftBuilder(cluster: cluster, files: files, issuance: issuance)
     return try await run.complete()
   }
 

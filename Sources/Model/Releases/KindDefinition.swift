@@ -28,7 +28,7 @@ package struct KindDefinition: Sendable {
 /// Guesses which kinds are namespaced when no API server is available.
 ///
 /// A wrong guess affects only plans: the API server ignores the namespace of a cluster-scoped kind.
-package struct Scopes: Sendable {
+package struct KindScopeGuesser: Sendable {
   /// Source: `kubectl api-resources --namespaced=false`, limited to the kinds that charts use.
   private static let withoutNamespace: Set<String> = [
     "APIService", "CSIDriver", "ClusterRole", "ClusterRoleBinding", "CustomResourceDefinition",

@@ -33,7 +33,7 @@ package struct Release: Sendable {
   package var isPodNetwork: Bool = false
   /// The workload that the preset's operator updates after this release; nil if no run waits for
   /// it.
-  package var agent: PresetAgent?
+  package var agent: OperatorDaemonSet?
   /// The namespaces among its templates.
   var namespaces: [APIObject]
   /// The objects of `crds/`, which hooks and templates may need.

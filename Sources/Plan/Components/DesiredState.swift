@@ -69,7 +69,7 @@ package enum DesiredState {
       if case .package(let package) = item.resource { return package }
       return nil
     }
-    if let kept = KeptPackages(packages) {
+    if let kept = ManualPackageMarks(packages) {
       wanted.append(StagedResource(.prepare, .keptPackages(kept)))
     }
     // `up` applies the resources stage by stage, and `reset` removes them in reverse.

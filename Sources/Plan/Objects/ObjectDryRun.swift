@@ -73,7 +73,7 @@ package struct ObjectDryRun: Sendable {
     guard case .refused(let refusal)? = result else { return nil }
     // The API server validates nothing in a namespace that does not exist yet, so try another
     // namespace.
-    if refusal.isMissingGround, resource.isNamespaced { return creation(in: Self.spareNamespace) }
+    if refusal.isNotFound, resource.isNamespaced { return creation(in: Self.spareNamespace) }
     return refusal.isInvalid && present != nil ? creation(in: object.namespace) : nil
   }
 
@@ -84,10 +84,10 @@ package struct ObjectDryRun: Sendable {
     if case .refused(let refusal)? = creation { other = refusal }
     switch result {
     case .applied(let after): return difference(after)
-    case .refused(let refusal) where refusal.isMissingGround && resource.isNamespaced:
+    case .refused(let refusal) where refusal.isNotFound && resource.isNamespaced:
       guard let other, other.isInvalid || other.breaksSchema else { return untried() }
       return refused(other)
-    case .refused(let refusal) where refusal.mayPass || refusal.isUntriable:
+    case .refused(let refusal) where refusal.mayPass || refusal.rejectsDryRun:
       return untried()
     // Admission may reject even an unchanged object, which does not matter, as it will not be
     // applied.

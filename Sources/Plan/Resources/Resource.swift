@@ -11,7 +11,7 @@ package indirect enum Resource: Sendable, Equatable {
   case sysctl(Sysctl)
   case kernelModule(KernelModule)
   case package(Package)
-  case keptPackages(KeptPackages)
+  case keptPackages(ManualPackageMarks)
   case aptKey(AptKey)
   case rpmKey(RPMKey)
   case binary(Binary)

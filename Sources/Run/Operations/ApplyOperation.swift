@@ -30,7 +30,7 @@ package struct ApplyOperation: Sendable {
     var failedWorkers: [String: Failure] = [:]
     /// Why the run continues without manifests and charts.
     var failedApplications: [Failure] = []
-    var readyPods: Replicas?
+    var readyPods: ReadyPodCounts?
     /// The workers that the first plan rebuilds; later plans read unfinished rebuilds from the
     /// record.
     var rebuilds: [String] = []
@@ -182,7 +182,7 @@ package struct ApplyOperation: Sendable {
     -> RunProgress
   {
     var progress: RunProgress = previous
-    if let failed = error as? ApplicationFailures {
+    if let failed = error as? DeferredObjectFailures {
       // Avoid `invalidInput`, because its exit code 2 promises that nothing was changed.
       progress.failedApplications += failed.failures.map { failure in
         var failure: Failure = failure
@@ -216,7 +216,7 @@ package struct ApplyOperation: Sendable {
   private func leftovers(
     _ comparison: FinalComparison,
     _ observedState: ObservedState,
-    _ ready: Replicas?,
+    _ ready: ReadyPodCounts?,
     _ plans: [ClusterPlan]
   ) async throws -> [Failure] {
     guard compares else { return [] }

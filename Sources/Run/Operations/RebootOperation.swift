@@ -32,7 +32,7 @@ package struct RebootOperation: Sendable {
         try session.state.write(kubeconfig.reveal(), to: "admin.conf")
       }
       let comparison = FinalComparison(found.clients, session.stateReader, timeout: timeout)
-      let ready: Replicas? = try await comparison.readyPods(
+      let ready: ReadyPodCounts? = try await comparison.readyPods(
         without: found.observedState.skipped.keys
       )
       try await Applier(found, session.stateReader, timeout: timeout).run(plan.steps)

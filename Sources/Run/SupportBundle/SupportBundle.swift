@@ -108,7 +108,7 @@ package struct SupportBundle: Sendable {
     let outcomes = try await session.fleet.each { member in
       let directory = "hosts/\(member.spec.name)"
       let units = session.cluster.services(on: member.spec).map(\.unit)
-      let host = HostFiles(units: units, range: logs)
+      let host = HostDiagnosticsScript(units: units, range: logs)
       let output = try await member.output(of: host.script, within: .seconds(600))
       for (name, text) in host.parse(output) { try files.add(text, as: "\(directory)/\(name)") }
       let gaps = try await collect("\(directory)/facts.json") {

@@ -18,12 +18,12 @@ struct HostChecks {
   }
 
   private var ports: Check? {
-    ClosedPorts(facts).map { ports in
+    PodsMissingHostPorts(facts).map { ports in
       Check(
         area: "pod",
         subject: "host ports on \(host.name)",
         passed: false,
-        detail: TerminalText.escape("\(ports.what): \(ClosedPorts.why); \(ports.remedy)")
+        detail: TerminalText.escape("\(ports.what): \(PodsMissingHostPorts.why); \(ports.remedy)")
       )
     }
   }

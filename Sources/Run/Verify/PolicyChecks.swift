@@ -82,7 +82,7 @@ struct PolicyChecks: Sendable {
         in: "\(Self.group)/namespaces/\(pods.namespace)/networkpolicies"
       )
     }
-    if cluster.needsPodNetwork { try await TestTraffic(pods: pods).excludeServers() }
+    if cluster.needsPodNetwork { try await TestNetworkPolicy(pods: pods).excludeServers() }
     return try await report(awaiting: .enforced, timeout: timeout)
       .checks(
         from: node,

@@ -42,7 +42,7 @@ struct WorkloadChecks: Sendable {
   mutating func run() async throws -> [Check] {
     let hosts = cluster.hosts(with: .worker)
     guard !hosts.isEmpty else { return [] }
-    if cluster.needsPodNetwork { try await TestTraffic(pods: pods).admit() }
+    if cluster.needsPodNetwork { try await TestNetworkPolicy(pods: pods).admit() }
     var problems: [String: any Error] = [:]
     let servers: [String: PerFamily<String>]
     do {

@@ -27,8 +27,8 @@ import Testing
 
   @Test(arguments: messages)
   func `messages break between words`(text: String, broken: String) {
-    #expect(LineBreaks.message(text, columns: 20) == broken)
-    #expect(LineBreaks.message(text, columns: nil) == text)
+    #expect(LineWrapper.message(text, columns: 20) == broken)
+    #expect(LineWrapper.message(text, columns: nil) == text)
   }
 
   static let plans: [(String, String)] = [
@@ -40,8 +40,8 @@ import Testing
 
   @Test(arguments: plans)
   func `plans break outside of diffs`(text: String, broken: String) {
-    #expect(LineBreaks.plan(text, columns: 20).joined(separator: "\n") == broken)
-    #expect(LineBreaks.plan(text, columns: nil).joined(separator: "\n") == text)
+    #expect(LineWrapper.plan(text, columns: 20).joined(separator: "\n") == broken)
+    #expect(LineWrapper.plan(text, columns: nil).joined(separator: "\n") == text)
   }
 
   @Test func `a flag after a break is not painted as a removal`() {

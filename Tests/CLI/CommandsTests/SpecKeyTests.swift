@@ -54,7 +54,7 @@ import Testing
   }
 
   @Test func `every row of the reference is a key`() throws {
-    let rows: Int = LineBreaks.lines(of: SpecReference.markdown()).count { $0.hasPrefix("| `") }
+    let rows: Int = LineWrapper.lines(of: SpecReference.markdown()).count { $0.hasPrefix("| `") }
     let found: [String] = try SpecKey.file.paths.map { try SpecKey.file.key(at: $0).path }
     #expect(Set(found).count == rows)
   }

@@ -130,7 +130,7 @@ import Values
       .flatMap { DownloadSite.official.releasesOfCatalog(for: $0) }
       .filter { $0.pinned != nil }.map(\.url)
     let charts: [String] = ChartPin.all.map { "\($0.repository)/\($0.file)" }
-    let pins = Set(Publication.table.records.filter { $0.value.digest != nil }.keys)
+    let pins = Set(PublishedArtifact.table.records.filter { $0.value.digest != nil }.keys)
     #expect(pins.count > 100)
     #expect(pins.subtracting(files + charts + Catalog.standard.images).sorted() == [])
   }

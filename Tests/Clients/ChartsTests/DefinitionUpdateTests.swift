@@ -27,7 +27,7 @@ struct DefinitionUpdateTests {
   }
 
   private static let lost = "the chart's lacks v1.list.b"
-  static let cases: [(String, String, DefinitionUpdate.Verdict)] = [
+  static let cases: [(String, String, CRDUpdate.Verdict)] = [
     ("", "abc", .apply), ("", "a", .keep(lost)), ("", "ac", .undecided(lost)),
     ("1.9.0", "a", .apply), ("1.9.0", "ac", .apply), ("1.10.0", "a", .keep(lost)),
     ("1.11.0", "ab", .apply), ("1.11.0", "ac", .keep(lost)),
@@ -38,12 +38,12 @@ struct DefinitionUpdateTests {
   func onlyAnUpgradeDropsAField(
     previous: String,
     fields: String,
-    expected: DefinitionUpdate.Verdict
+    expected: CRDUpdate.Verdict
   )
     throws
   {
     let live = try definition("ab").annotated(["kubewright/chart-version": previous])
-    let update = DefinitionUpdate(chart: chart, wanted: try definition(fields), live: live.content)
+    let update = CRDUpdate(chart: chart, wanted: try definition(fields), live: live.content)
     #expect(update.verdict == expected)
   }
 
@@ -51,7 +51,7 @@ struct DefinitionUpdateTests {
     ("kubewright/chart-version", false), ("gateway.networking.k8s.io/bundle-version", true),
   ])
   func onlyTheMakersVersionCountsForOthersSchemas(key: String, applies: Bool) throws {
-    let update = DefinitionUpdate(
+    let update = CRDUpdate(
       chart: chart,
       wanted: try definition("a").annotated([key: "v1.10.0"]),
       live: try definition("ab", by: "kubectl").annotated([key: "v1.9.0"]).content
@@ -59,7 +59,7 @@ struct DefinitionUpdateTests {
     #expect((update.verdict == .apply) == applies)
   }
 
-  static let channels: [(String, String, DefinitionUpdate.Verdict)] = [
+  static let channels: [(String, String, CRDUpdate.Verdict)] = [
     ("experimental", "ac", .apply), ("standard", "abc", .apply), ("standard", "a", .keep(lost)),
     ("standard", "ac", .undecided(lost)),
   ]
@@ -68,14 +68,14 @@ struct DefinitionUpdateTests {
   func anotherChannelIsNoUpgrade(
     channel: String,
     fields: String,
-    expected: DefinitionUpdate.Verdict
+    expected: CRDUpdate.Verdict
   ) throws {
     func gateway(_ fields: String, _ version: String, _ channel: String) throws -> APIObject {
       let group = "gateway.networking.k8s.io"
       return try definition(fields)
         .annotated(["\(group)/bundle-version": version, "\(group)/channel": channel])
     }
-    let update = DefinitionUpdate(
+    let update = CRDUpdate(
       chart: chart,
       wanted: try gateway(fields, "v1.5.1", channel),
       live: try gateway("ab", "v1.4.0", "experimental").content
@@ -86,13 +86,13 @@ struct DefinitionUpdateTests {
   /// `crds: force` alone makes no release due.
   @Test func aForcedDefinitionGetsTheVersionOfItsChart() throws {
     let live = try definition("ab").annotated(["kubewright/chart-version": "2.0.0"])
-    let update = DefinitionUpdate(chart: chart, wanted: try definition("a"), live: live.content)
+    let update = CRDUpdate(chart: chart, wanted: try definition("a"), live: live.content)
     #expect(update.marked(isDue: false).words(of: "kubewright/chart-version") == ["1.10.0"])
   }
 
   @Test func anUnchangedReleaseGetsNoAnnotation() throws {
     let wanted = try definition("a")
-    let update = DefinitionUpdate(chart: chart, wanted: wanted, live: wanted.content)
+    let update = CRDUpdate(chart: chart, wanted: wanted, live: wanted.content)
     #expect(update.marked(isDue: false) == wanted)
     #expect(update.marked(isDue: true).words(of: "kubewright/chart-version") == ["1.10.0"])
   }

@@ -81,7 +81,7 @@ struct AvailabilityTests {
   }
 
   @Test func everyFeatureHasOneRecord() {
-    #expect(Set(SpanTable.features.records.keys) == Set(Feature.allCases.map(\.rawValue)))
+    #expect(Set(AvailabilityTable.features.records.keys) == Set(Feature.allCases.map(\.rawValue)))
   }
 
   @Test(arguments: [

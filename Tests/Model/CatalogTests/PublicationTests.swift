@@ -12,7 +12,7 @@ struct PublicationTests {
   let catalog = Catalog.standard
 
   @Test func everyLineCanBeRead() {
-    #expect(Publication.table.malformed == [])
+    #expect(PublishedArtifact.table.malformed == [])
   }
 
   @Test func everyImageHasEvidenceAndADigest() {

@@ -7,7 +7,7 @@ import Values
 
 /// The tables are data that nothing but these tests checks before they are used.
 struct SpanTableTests {
-  static let tables: [String: SpanTable] = [
+  static let tables: [String: AvailabilityTable] = [
     "kube-apiserver": .apiServer, "kube-controller-manager": .controllerManager,
     "kube-scheduler": .scheduler, "kubelet": .kubelet, "kube-proxy": .proxy,
     "kubelet fields": .kubeletFields, "kube-proxy fields": .proxyFields,
@@ -40,19 +40,19 @@ struct SpanTableTests {
   }
 
   @Test func aLockEndsWithItsGate() throws {
-    for (entry, lock) in SpanTable.lockedFeatureGates.records where lock.last == nil {
+    for (entry, lock) in AvailabilityTable.lockedFeatureGates.records where lock.last == nil {
       let name = String(entry.prefix { $0 != "=" })
-      let gate = try #require(SpanTable.featureGates.records[name], "\(entry)")
+      let gate = try #require(AvailabilityTable.featureGates.records[name], "\(entry)")
       #expect(gate.last == nil, "\(entry)")
     }
   }
 
   @Test func aLineHasNameRangeDeprecationAndSource() throws {
-    let table = SpanTable(Array("port 1.12-1.23 !1.20 # notes, PR #7".utf8))
+    let table = AvailabilityTable(Array("port 1.12-1.23 !1.20 # notes, PR #7".utf8))
     let record = try #require(table.records["port"])
     #expect(
       record
-        == FlagRecord(
+        == VersionAvailability(
           first: Minor(1, 12),
           last: Minor(1, 23),
           deprecated: Minor(1, 20),
@@ -65,8 +65,8 @@ struct SpanTableTests {
   }
 
   @Test func openEndsHoldForEveryMinor() throws {
-    let record = try #require(SpanTable(Array("# usual\nport -".utf8)).records["port"])
-    #expect(record == FlagRecord(first: nil, last: nil, deprecated: nil, source: "usual"))
+    let record = try #require(AvailabilityTable(Array("# usual\nport -".utf8)).records["port"])
+    #expect(record == VersionAvailability(first: nil, last: nil, deprecated: nil, source: "usual"))
     #expect(record.spans(Minor(1, 0)) && record.spans(Minor(2, 0)))
   }
 
@@ -77,7 +77,7 @@ struct SpanTableTests {
     ]
   )
   func aBrokenLineIsReportedAndSkipped(text: String) {
-    #expect(SpanTable(Array(text.utf8)).malformed.count == 1)
+    #expect(AvailabilityTable(Array(text.utf8)).malformed.count == 1)
   }
 
   @Test func everyTypeBelongsToAKnownSetting() {

@@ -70,7 +70,7 @@ import Values
     fixture.facts.filtersInput = true
     var setup = HostSetup()
     setup.networks = fixture.cluster.hosts.flatMap(\.nodeIPs.all).map {
-      NetworkUse(.address($0), network: CIDR(base: $0, prefix: 24), interface: "ens3")
+      AddressOrRoute(.address($0), network: CIDR(base: $0, prefix: 24), interface: "ens3")
     }
     fixture.facts.setup = setup
     return fixture

@@ -34,7 +34,7 @@ import Testing
   @Test(arguments: ["dnf", "zypper"])
   func anUpdateFollowsARenamedPackage(manager: String) async throws {
     let sandbox = try await Self.host(after: "rpm -i /os/*/theirs-1-1.* /os/*/heir-1-1.*")
-    let script = Maintenance.updatePackages(manager: manager).script(cluster: "demo")
+    let script = OSMaintenance.updatePackages(manager: manager).script(cluster: "demo")
     #expect(try await sandbox.run(script).exitCode == 0)
     #expect(try await sandbox.run("rpm -q heir-2\n").exitCode == 0)
   }
@@ -108,7 +108,7 @@ import Testing
       after: "echo skip_if_unavailable=1 >>/etc/yum.repos.d/os.repo && dnf makecache && rm -r /os"
     )
     let result = try await sandbox.run(
-      Maintenance.updatePackages(manager: "dnf").script(cluster: "demo")
+      OSMaintenance.updatePackages(manager: "dnf").script(cluster: "demo")
     )
     #expect(result.exitCode == 1 && Unexpected(result).description.contains("repomd.xml"))
   }

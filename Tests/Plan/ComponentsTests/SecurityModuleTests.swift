@@ -17,7 +17,7 @@ import Values
     fixture.cluster.controlPlane.virtualIP = IPAddress(raw: 0x0A00_0064)
     var setup = HostSetup()
     setup.networks = fixture.cluster.hosts.map(\.nodeIP).map {
-      NetworkUse(.address($0), network: CIDR(base: $0, prefix: 24), interface: "eth0")
+      AddressOrRoute(.address($0), network: CIDR(base: $0, prefix: 24), interface: "eth0")
     }
     fixture.facts.setup = setup
     return fixture

@@ -15,7 +15,7 @@ import Foundation
 /// A cluster with the control plane `server` at 10.0.0.1, and the open group `pool`.
 private struct Pool {
   var cluster: ClusterSpec
-  var nodes: [String: PoolNode] = [:]
+  var nodes: [String: MemberNode] = [:]
   var now = Timestamp(seconds: 1_000_000)
 
   init(maximum: Int = 3) {
@@ -34,7 +34,7 @@ private struct Pool {
   }
 
   var group: OpenGroup { cluster.openGroups[0] }
-  var policy: PoolPolicy { PoolPolicy(cluster, nodes: nodes, at: now) }
+  var policy: OpenGroupPolicy { OpenGroupPolicy(cluster, nodes: nodes, at: now) }
 
   static func address(_ number: Int) -> IPAddress { IPAddress(raw: 0x0A00_0000 + UInt32(number)) }
 
@@ -42,21 +42,21 @@ private struct Pool {
     "ssh-ed25519 " + Data([0, 0, 0, 11] + "ssh-ed25519\(number)".utf8).base64EncodedString()
   }
 
-  func machine(_ name: String, _ number: Int, key: Int? = nil) throws -> Announcement {
+  func machine(_ name: String, _ number: Int, key: Int? = nil) throws -> JoinAnnouncement {
     let data: JSONValue = [
       "name": .string(name), "address": .string(Self.address(number).description),
       "hostKey": .string(Self.key(key ?? number)),
     ]
-    return try Announcement(data, in: group)
+    return try JoinAnnouncement(data, in: group)
   }
 
-  mutating func add(_ machine: Announcement, silentFor minutes: Int64? = nil) {
+  mutating func add(_ machine: JoinAnnouncement, silentFor minutes: Int64? = nil) {
     cluster.hosts.append(machine.host(in: group, phase: .joined))
     let since = minutes.map { now.advanced(bySeconds: -60 * $0) }
-    nodes[machine.name] = PoolNode(address: machine.address, silentSince: since)
+    nodes[machine.name] = MemberNode(address: machine.address, silentSince: since)
   }
 
-  func plan(_ machines: [Announcement] = [], volumes: Set<String> = []) -> PoolPlan {
+  func plan(_ machines: [JoinAnnouncement] = [], volumes: Set<String> = []) -> OpenGroupPlan {
     policy.plan(
       answers: machines.map { ($0, .confirmed(isInstalled: false)) },
       unreachable: Set(policy.silentMembers),
@@ -75,9 +75,9 @@ struct PoolPolicyTests {
     var fields: [String: JSONValue] = [
       "name": "a", "address": "10.0.0.2", "hostKey": .string(Pool.key(2)),
     ]
-    #expect(try Announcement(.object(fields), in: Pool().group).name == "a")
+    #expect(try JoinAnnouncement(.object(fields), in: Pool().group).name == "a")
     fields[key] = .string(value)
-    #expect(throws: Failure.self) { try Announcement(.object(fields), in: Pool().group) }
+    #expect(throws: Failure.self) { try JoinAnnouncement(.object(fields), in: Pool().group) }
   }
 
   @Test(arguments: [
@@ -92,7 +92,7 @@ struct PoolPolicyTests {
     var pool = Pool()
     pool.add(try pool.machine("live", 2))
     pool.add(try pool.machine("silent", 3), silentFor: 1)
-    pool.nodes["foreign"] = PoolNode(address: Pool.address(4), silentSince: nil)
+    pool.nodes["foreign"] = MemberNode(address: Pool.address(4), silentSince: nil)
     let refusal = pool.policy.refusal(of: try pool.machine(name, number, key: key))
     #expect(words.map { refusal?.contains($0) == true } ?? (refusal == nil), "\(refusal ?? "")")
   }
@@ -130,15 +130,15 @@ struct PoolPolicyTests {
     var pool = Pool()
     let machine = try pool.machine("m", 2)
     func phases(isInstalled: Bool) -> [Membership.Phase?] {
-      let answers = [(machine, PoolPolicy.Response.confirmed(isInstalled: isInstalled))]
+      let answers = [(machine, OpenGroupPolicy.Response.confirmed(isInstalled: isInstalled))]
       let plan = pool.policy.plan(answers: answers, unreachable: [], withVolumes: [])
       #expect(plan.removals.isEmpty)
       return plan.joining.map { $0.membership?.phase }
     }
     #expect(phases(isInstalled: true) == [.returning])
-    pool.nodes["m"] = PoolNode(address: machine.address, silentSince: nil, hasSubnet: false)
+    pool.nodes["m"] = MemberNode(address: machine.address, silentSince: nil, hasSubnet: false)
     #expect(phases(isInstalled: true) == [.returning])
-    pool.nodes["m"] = PoolNode(address: machine.address, silentSince: nil)
+    pool.nodes["m"] = MemberNode(address: machine.address, silentSince: nil)
     #expect(phases(isInstalled: true) == [.joining], "only the record was lost")
     pool.add(machine, silentFor: 1)
     #expect(phases(isInstalled: true).isEmpty, "it has rebooted")
@@ -150,8 +150,14 @@ struct PoolPolicyTests {
   @Test func eachFailureDoublesThePause() throws {
     let machine = try Pool().machine("m", 2)
     let start = Timestamp(seconds: 0)
-    func note(after notes: [PoolNote]) -> PoolNote {
-      PoolNote(failed: machine.title, hostKey: machine.hostKey, "no space", after: notes, at: start)
+    func note(after notes: [MachineNote]) -> MachineNote {
+      MachineNote(
+        failed: machine.title,
+        hostKey: machine.hostKey,
+        "no space",
+        after: notes,
+        at: start
+      )
     }
     let first = note(after: [])
     #expect(!first.pauses(machine, at: Timestamp(seconds: 300)))
@@ -162,9 +168,9 @@ struct PoolPolicyTests {
   @Test func aSilentMachineIsPausedForUpToFiveMinutes() throws {
     let pool = Pool()
     let machine = try pool.machine("m", 2)
-    var notes: [PoolNote] = []
+    var notes: [MachineNote] = []
     for pause: Int64 in [15, 30, 60, 120, 240, 300, 300] {
-      let answers = [(machine: machine, answer: PoolPolicy.Response.silent("timed out"))]
+      let answers = [(machine: machine, answer: OpenGroupPolicy.Response.silent("timed out"))]
       notes =
         pool.policy.plan(answers: answers, unreachable: [], withVolumes: [], after: notes).notes
       let note = try #require(notes.first)
@@ -178,8 +184,8 @@ struct PoolPolicyTests {
   func randomHistories(seed: UInt64) throws {
     var random = SeededGenerator(seed: seed)
     var pool = Pool(maximum: 5)
-    var running: [Announcement] = []
-    var cutOff: [Announcement] = []
+    var running: [JoinAnnouncement] = []
+    var cutOff: [JoinAnnouncement] = []
     for step in 0..<120 {
       let number = Int.random(in: 2...12, using: &random)
       switch step < 100 ? Int.random(in: 0..<6, using: &random) : 3 {
@@ -199,7 +205,7 @@ struct PoolPolicyTests {
       for member in pool.cluster.members {
         let since = pool.nodes[member.name]?.silentSince ?? pool.now
         pool.nodes[member.name] =
-          PoolNode(address: member.nodeIP, silentSince: live.contains(member.name) ? nil : since)
+          MemberNode(address: member.nodeIP, silentSince: live.contains(member.name) ? nil : since)
       }
       let deleted = pool.policy.silentMembers.filter { step >= 100 || $0 == "m\(number)" }
       for name in deleted { pool.nodes[name] = nil }

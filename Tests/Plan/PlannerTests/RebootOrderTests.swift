@@ -239,7 +239,7 @@ import Values
   mutating func microOSRebootsButIsNotUpdated(updates: Bool) {
     observedState.facts["x"]?.packageManager = .zypper
     observedState.facts["x"]?.readOnlyFolders = ["/usr"]
-    let faults = RebootChoice(
+    let faults = RebootSelection(
       observedState: observedState,
       request: RebootRequest(updates: updates)
     ).faults
@@ -259,7 +259,7 @@ import Values
     observedState.facts["x"]?.osVersion = version
     observedState.facts["x"]?.system = system
     let request = RebootRequest(updates: true)
-    let faults = RebootChoice(observedState: observedState, request: request).faults
+    let faults = RebootSelection(observedState: observedState, request: request).faults
     #expect(faults.compactMap(\.host) == (isRefused ? ["x"] : []))
     #expect(try reboots().count == 6)
 

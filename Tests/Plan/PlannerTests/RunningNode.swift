@@ -105,7 +105,7 @@ struct RunningNode {
 
   func refusals() throws -> [String] {
     var observedState: ObservedState = self.observedState
-    if ServerChanges(observedState).shrinksRanges {
+    if APIServerSettingChecks(observedState).shrinksRanges {
       observedState = observedState.with(services: Self.services)
     }
     var found = MachineChecks.foreignHosts(observedState)
@@ -128,9 +128,9 @@ struct RunningNode {
   ]
 
   private static func service(_ namespace: String, _ name: String, _ spec: JSONValue)
-    -> ServerChanges.Service
+    -> APIServerSettingChecks.Service
   {
-    ServerChanges.Service([
+    APIServerSettingChecks.Service([
       "metadata": ["namespace": .string(namespace), "name": .string(name)], "spec": spec,
     ])
   }

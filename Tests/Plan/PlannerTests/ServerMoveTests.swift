@@ -54,7 +54,7 @@ struct ServerMoveTests {
     observedState.running?.nodes = [RunningCluster.Node(name: "c", isReady: isReady)]
     var keys = ObservedState.Keys(authority: Digest(of: "ca"))
     for host in ["a", "b"] { keys.borrowedNames[host] = [host, "old", "*.example.com"] }
-    #expect(Recovery.endpointFaults(observedState.with(keys)).isEmpty != refuses)
+    #expect(RecoveryRules.endpointFaults(observedState.with(keys)).isEmpty != refuses)
   }
 
   @Test(arguments: [true, false]) func aBusyServerKeepsTheEndpointOfALostCA(listens: Bool) {
@@ -64,7 +64,7 @@ struct ServerMoveTests {
     observedState.facts["a"] = HostFacts(hostname: "a", listening: ports)
     var keys = ObservedState.Keys(authority: Digest(of: "ca"))
     keys.borrowedNames["a"] = ["old"]
-    #expect(Recovery.endpointFaults(observedState.with(keys)).isEmpty != listens)
+    #expect(RecoveryRules.endpointFaults(observedState.with(keys)).isEmpty != listens)
   }
 
   private func observedState(_ before: String, _ after: String) -> ObservedState {

@@ -75,7 +75,7 @@ import Testing
       """,
       in: sandbox
     )
-    let script = Maintenance.updatePackages(manager: "apt").script(cluster: "test")
+    let script = OSMaintenance.updatePackages(manager: "apt").script(cluster: "test")
     #expect(try await sandbox.run(script).exitCode == 0)
     let versions = try await Self.shell("dpkg-query -W -f '${Package}=${Version} '", in: sandbox)
     #expect(versions == "engine=1 held=0 kernel=1 ")

@@ -324,7 +324,7 @@ import Values
     let packages = ["conntrack", "containerd", "socat", "missing"].map {
       Package(name: $0, manager: "apt", binary: $0 == "containerd" ? $0 : nil, reason: "a test")
     }
-    let kept: [Resource] = [.keptPackages(try #require(KeptPackages(packages)))]
+    let kept: [Resource] = [.keptPackages(try #require(ManualPackageMarks(packages)))]
     let changes = try await sandbox.converge(kept)
     #expect(changes.map(\.summary) == ["mark as installed by hand: conntrack containerd.io"])
     #expect(sandbox.text(of: "/stub/marks") == "manual conntrack containerd.io\n")
@@ -351,7 +351,7 @@ import Values
     }
     func kept(_ names: String...) throws -> [Resource] {
       let packages = names.map { Package(name: $0, manager: manager, reason: "a test") }
-      return [.keptPackages(try #require(KeptPackages(packages)))]
+      return [.keptPackages(try #require(ManualPackageMarks(packages)))]
     }
     let verb = manager == "dnf" ? "-q mark install" : "set reason user"
     try await sandbox.converge(try kept("containerd", "missing"))

@@ -30,7 +30,7 @@ import Values
     // Another server has the first port.
     let ports = 2221...2223
     let relay = try #require(
-      Relay(line: "relay SERVER CLIENT 2222", address: Self.address, ports: ports)
+      BinaryRelay(line: "relay SERVER CLIENT 2222", address: Self.address, ports: ports)
     )
     let receive = relay.receive([Self.binary])
       .replacing(" SERVER CLIENT ", with: " $SERVER $CLIENT ")
@@ -49,7 +49,7 @@ import Values
       /usr/sbin/sshd -f /dev/null -h /tmp/other -p 2221 -o PidFile=/tmp/other.pid
       until [ -s /tmp/other.pid ]; do sleep 0.1; done
       receive() (\(receive))
-      (\(Relay.serve([Self.binary], at: Self.address, ports: ports))) </dev/null | {
+      (\(BinaryRelay.serve([Self.binary], at: Self.address, ports: ports))) </dev/null | {
         while read -r _ SERVER CLIENT _ && [ -z "$CLIENT" ]; do :; done
         { \(commands); } </dev/null
       }
@@ -119,6 +119,6 @@ import Values
     "relay a b 22",
   ])
   func otherLinesAreIgnored(line: String) {
-    #expect(Relay(line: line, address: Self.address, ports: 1...2) == nil)
+    #expect(BinaryRelay(line: line, address: Self.address, ports: 1...2) == nil)
   }
 }

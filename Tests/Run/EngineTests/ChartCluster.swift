@@ -111,7 +111,7 @@ final class ChartCluster: Sendable {
     while plans.last?.next != .done {
       let (observedState, desired) = try await observe(charts, others)
       let plan = try Planner.plan(observedState, for: .up, after: plans)
-      let run = ObjectRun(desired: desired, timeout: .seconds(120), api: api, events: events)
+      let run = ObjectStepRunner(desired: desired, timeout: .seconds(120), api: api, events: events)
       for case .objects(let step) in plan.steps.map(\.action) { try await run.run(step) }
       plans.append(plan)
     }

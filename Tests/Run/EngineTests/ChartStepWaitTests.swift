@@ -43,7 +43,7 @@ import Values
       )
     }
     let order = try ChartOrder([release], beside: [])
-    let run = ObjectRun(
+    let run = ObjectStepRunner(
       desired: DesiredObjects(order: order, pruning: .none, method: .serverSide),
       timeout: .seconds(30),
       api: KubernetesAPI(client: client),
@@ -86,7 +86,11 @@ import Values
   @Test(arguments: [(10, 20, ""), (99, 0, "has yet to give it v3.33.0"), (10, 99, "0 of 1 pods")])
   func calicosAgentFollowsItsOperator(updated: Int, ready: Int, text: String) async throws {
     var chart = release("")
-    chart.agent = PresetAgent(namespace: "a", name: "node", version: KubernetesVersion(3, 33, 0))
+    chart.agent = OperatorDaemonSet(
+      namespace: "a",
+      name: "node",
+      version: KubernetesVersion(3, 33, 0)
+    )
     let found = try await failure(chart) { _, seconds in
       let isNew = seconds >= updated
       let container: JSONValue = ["image": isNew ? "node:v3.33.0" : "node:v3.32.1"]

@@ -22,7 +22,7 @@ struct ClientEvidenceTests {
   )
   func watchesStayOpenWhileLeadersRenew(counts: String, times: String, end: Int?) throws {
     let baseline = try #require(OpenWatches(metrics: [[line("pods", "3")]]))
-    var evidence = ClientEvidence(baseline: baseline)
+    var evidence = ClientReconnectDetector(baseline: baseline)
     var passed: [Bool] = []
     for (count, time) in zip(counts, times) {
       var renewals = ["kube-controller-manager": "\(passed.count)"]
@@ -35,7 +35,7 @@ struct ClientEvidenceTests {
 
   @Test(arguments: [("2", 120), ("2?", 120), ("23", 120), ("3", 60), ("24", 60), ("?", 60)])
   func aMissingWatchGetsTwoBackoffs(counts: String, seconds: Int) throws {
-    var evidence = ClientEvidence(
+    var evidence = ClientReconnectDetector(
       baseline: try #require(OpenWatches(metrics: [[line("pods", "3")]]))
     )
     for count in counts {

@@ -59,7 +59,7 @@ import Values
         let api = KubernetesAPI(client: client)
         func delete(_ name: String) async throws -> String {
           let instance = Self.instance("i-1", name)
-          return try await Remover.delete(instance.nodeName, of: instance.id, api)
+          return try await MembershipRemover.delete(instance.nodeName, of: instance.id, api)
         }
         var said: [String] = []
         for name in ["Mine", "mine", "plain", "others"] { said.append(try await delete(name)) }
@@ -69,7 +69,7 @@ import Values
             "the node others stays, because it belongs to another instance now: aws:///eu-west-1a/i-2",
           ]
         )
-        let hybrid = try await Remover.delete("rack-1", of: "rack-1", api)
+        let hybrid = try await MembershipRemover.delete("rack-1", of: "rack-1", api)
         #expect(hybrid == "its node rack-1 is deleted")
         let others = try await api.get("/api/v1/nodes/others")
         #expect(others != nil)
@@ -83,7 +83,7 @@ import Values
   @Test func withoutAccessTheCommandIsShown() async throws {
     let failure = Failure(.state, "no way in", why: "none known")
     let notes = Recording()
-    let remover = Remover(
+    let remover = MembershipRemover(
       clients: ClusterClients(cluster: EKSWorkers().cluster, unavailable: failure)
     ) {
       if case .note(let text) = $0 { await notes.add(text) }

@@ -96,15 +96,15 @@ import Values
   /// A run may close the port with a firewall rule.
   @Test(.needsPackages) func aPortCountsAsOpenOnlyDuringTheReading() async throws {
     var port = 0
-    var answers: [DirectPorts.Response] = []
-    try await DirectPorts.trying([], apiPort: 6443) {
+    var answers: [DirectPortProbe.Response] = []
+    try await DirectPortProbe.trying([], apiPort: 6443) {
       try await TLSServer.with { server in
         port = server.port
-        answers.append(await DirectPorts.answer(of: "127.0.0.1", port: port))
+        answers.append(await DirectPortProbe.answer(of: "127.0.0.1", port: port))
       }
-      answers.append(await DirectPorts.answer(of: "127.0.0.1", port: port))
+      answers.append(await DirectPortProbe.answer(of: "127.0.0.1", port: port))
     }
-    answers.append(await DirectPorts.answer(of: "127.0.0.1", port: port))
+    answers.append(await DirectPortProbe.answer(of: "127.0.0.1", port: port))
     #expect(answers == [.accepted, .accepted, .refused])
   }
 }

@@ -46,7 +46,7 @@ private struct FastTime: TimeSource {
 
   @Test(arguments: [(["quick", "hung"], false), (["hung"], true)])
   func aHostThatKeepsOthersWaitingIsInterrupted(hosts: [String], hasQueue: Bool) async throws {
-    let slow = SlowHosts(among: Set(hosts), limit: .seconds(30)) { hasQueue }
+    let slow = SlowHostWatchdog(among: Set(hosts), limit: .seconds(30)) { hasQueue }
     let (first, second) = try await Time.$source.withValue(FastTime()) {
       try await slow.watching {
         let first = try await fleet(hosts).each {

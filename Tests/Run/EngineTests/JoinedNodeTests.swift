@@ -35,7 +35,7 @@ import Values
     _ files: [String: (old: String, new: String)],
     _ membership: EKSMembership = EKSWorkers().membership
   ) -> [Failure] {
-    JoinedNode(host: host(files), membership: membership).faults
+    JoinedNodeChecks(host: host(files), membership: membership).faults
   }
 
   @Test(

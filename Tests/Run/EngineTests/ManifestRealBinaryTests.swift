@@ -59,7 +59,7 @@ private struct Cluster {
   }
 
   private func apply(_ plan: [ObjectChange], of text: String) async throws {
-    let run = ObjectRun(desired: try desired(text), timeout: .seconds(60), api: api) { _ in }
+    let run = ObjectStepRunner(desired: try desired(text), timeout: .seconds(60), api: api) { _ in }
     for step in ObjectStep.all(for: plan) { try await run.run(step) }
   }
 

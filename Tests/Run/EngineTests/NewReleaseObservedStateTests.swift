@@ -44,7 +44,7 @@ import Values
       text: "[Service]\nExecStart=\(binary.path) \\\n  \(flag)\n\n",
       reason: ""
     )
-    let release = NewRelease(
+    let release = UnknownReleaseCheck(
       cluster: ClusterSpec(
         name: "test",
         kubernetes: KubernetesSpec(version: KubernetesVersion(1, known + wanted, 0)),

@@ -40,15 +40,15 @@ struct ReplicasTests {
 
   @Test(arguments: [("db0?", true, 0), ("db0?", false, 1), ("db0", true, 1)])
   func aPodMayHaveNowhereToGo(after: String, nodesLeave: Bool, missing: Int) {
-    let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"))
+    let replicas = ReadyPodCounts(of: Self.pods("db0+"), among: Self.pods("db0+"))
     #expect(replicas.missing(among: Self.pods(after), nodesLeave: nodesLeave).count == missing)
   }
 
   @Test(arguments: [("b", "", 1, 0), ("a", "", 0, 1), ("b", "a", 0, 0), ("a", "a", 0, 1)])
   func aLaterRunWaitsToo(host: String, held: String, before: Int, after: Int) throws {
     var record = StateRecord()
-    record.replicas = [Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"), on: ["a"])]
-    let all: [Replicas] = try StateRecord(JSONEncoder().encode(record), of: "").replicas ?? []
+    record.replicas = [ReadyPodCounts(of: Self.pods("db0+"), among: Self.pods("db0+"), on: ["a"])]
+    let all: [ReadyPodCounts] = try StateRecord(JSONEncoder().encode(record), of: "").replicas ?? []
     #expect(ReplicaHealthCheck.due(all, .before, [host], held: [held]).count == before)
     #expect(ReplicaHealthCheck.due(all, .after, [host], held: [held]).count == after)
   }
@@ -84,12 +84,12 @@ struct ReplicasTests {
       ["metadata": ["uid": "db"], "spec": ["replicas": .integer(2)]],
       .replicaSet
     )
-    let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+ db1+"))
+    let replicas = ReadyPodCounts(of: Self.pods("db0+"), among: Self.pods("db0+ db1+"))
     #expect(replicas.short([owner], among: all, nodesLeave: false).count == 1)
   }
 
   @Test(arguments: [(23, true), (25, false)]) func countsExpire(hours: Int, matters: Bool) {
-    let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"))
+    let replicas = ReadyPodCounts(of: Self.pods("db0+"), among: Self.pods("db0+"))
     #expect(replicas.matters(at: .now().advanced(bySeconds: Int64(hours) * 3600)) == matters)
   }
 
@@ -99,7 +99,7 @@ struct ReplicasTests {
     let metadata: JSONValue = [
       "namespace": "shop", "labels": ["pod-template-hash": "5f"], "ownerReferences": [owner],
     ]
-    let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+"))
+    let replicas = ReadyPodCounts(of: Self.pods("db0+"), among: Self.pods("db0+"))
     let list: JSONValue = ["items": [["metadata": metadata]]]
     let clients = ClusterClients.simulated { _, _, _ in
       SecureClient.Reply(status: 200, body: list.encoded)
@@ -122,7 +122,7 @@ struct ReplicasTests {
       ["metadata": metadata, "spec": ["replicas": .integer(wanted)]],
       .replicaSet
     )
-    let replicas = Replicas(of: Self.pods("db0+"), among: Self.pods("db0+ db1+"))
+    let replicas = ReadyPodCounts(of: Self.pods("db0+"), among: Self.pods("db0+ db1+"))
     #expect(
       replicas.short([owner], among: Self.pods(after), nodesLeave: nodesLeave).map(\.name) == short
     )
@@ -130,7 +130,7 @@ struct ReplicasTests {
 
   @Test(arguments: changes) func theFirstPodEnds(before: String, after: String, missing: [String]) {
     let all: [NodePod] = Self.pods(before)
-    let replicas = Replicas(of: Array(all.prefix(1)), among: all)
+    let replicas = ReadyPodCounts(of: Array(all.prefix(1)), among: all)
     #expect(replicas.missing(among: Self.pods(after)).map(\.name) == missing)
   }
 }

@@ -119,7 +119,7 @@ struct RestoreRealBinaryTests {
     let previous = try await Self.cluster(on: sandbox)
     try await Self.run(.begin, "0", on: sandbox)
     let report = try #require(
-      DataReport(try await Self.run(.validate, "/root/s.db", on: sandbox).output)
+      RestoreDataReport(try await Self.run(.validate, "/root/s.db", on: sandbox).output)
     )
     #expect(report.objects == 122 && report.names == ["namespace/a"])
     #expect(report.keys == ["key1", "key2"] && report.alarms == ["NOSPACE"])
@@ -132,7 +132,7 @@ struct RestoreRealBinaryTests {
       try await Self.run(.switch, "seed", on: sandbox)
       for path in ["pki/ca.crt", "new"] { try sandbox.write("new", to: "/etc/etcd/\(path)") }
       #expect(try await Self.cluster(on: sandbox) == Self.id)
-      #expect(DataReport(try await Self.run(.report, on: sandbox).output) == report)
+      #expect(RestoreDataReport(try await Self.run(.report, on: sandbox).output) == report)
     }
     #expect(try await Self.withMember(sandbox, "c alarm list && c put /a b") == "OK\n")
 

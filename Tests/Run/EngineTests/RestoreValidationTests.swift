@@ -34,7 +34,7 @@ import Foundation
   private static func validation(_ change: (inout ClusterSpec, inout AvailableKeys) -> Void) throws
     -> (RestoreValidation, ClusterSpec)
   {
-    let data = try #require(DataReport(report))
+    let data = try #require(RestoreDataReport(report))
     var keys = AvailableKeys(active: ["key9"], retired: data.keys, authorities: data.authorities)
     var cluster = ClusterSpec(
       name: "demo",
@@ -131,7 +131,7 @@ import Foundation
     record.phase = .ended
     record.snapshotRevision = row.revision
     let stored = try JSONDecoder().decode(RestoreRecord.self, from: JSONEncoder().encode(record))
-    let data = try #require(DataReport(Self.report))
+    let data = try #require(RestoreDataReport(Self.report))
     #expect((stored.refusalToRepeat(from: row.next, with: data) != nil) == row.isRefused)
   }
 
@@ -152,7 +152,7 @@ import Foundation
   }
 
   @Test func aSnapshotBesideTheStateOfAnotherClusterIsRefused() throws {
-    let data = try #require(DataReport(Self.report))
+    let data = try #require(RestoreDataReport(Self.report))
     let validation = RestoreValidation(
       of: .backup(file: "a.db", data: Digest(of: "")),
       data: data,
@@ -168,7 +168,7 @@ import Foundation
   }
 
   @Test func aReportThatIsCutOffIsNone() {
-    #expect(DataReport(String(Self.report.prefix(Self.report.count / 2))) == nil)
+    #expect(RestoreDataReport(String(Self.report.prefix(Self.report.count / 2))) == nil)
   }
 
   @Test(arguments: [

@@ -48,7 +48,7 @@ import Values
       rendered: [APIObject(Self.agent, reason: "")]
     )
     let order = try ChartOrder([release], beside: [])
-    let run = ObjectRun(
+    let run = ObjectStepRunner(
       desired: DesiredObjects(order: order, pruning: .none, method: .serverSide),
       timeout: .seconds(30),
       api: KubernetesAPI(client: client),
@@ -80,7 +80,9 @@ import Values
       lists: ["/api/v1/namespaces/net/events": [event]]
     )
     let text = try #require(found).description
-    #expect(text.contains("daemonset/agent -n net cannot create pods: violates PodSecurity") == isNamed)
+    #expect(
+      text.contains("daemonset/agent -n net cannot create pods: violates PodSecurity") == isNamed
+    )
     #expect(text.contains("podSecurity: privileged") == isNamed)
   }
 
@@ -114,7 +116,7 @@ import Values
       return SecureClient.Reply(status: isUp ? 200 : status, body: Array("{}".utf8))
     }
     let pending = ObjectComparison.Pending(object: object, path: "/a", change: .creation(object))
-    let application = ObjectApplication(
+    let application = ObjectWriter(
       method: .serverSide,
       prerequisites: Prerequisites(changing: []),
       events: { _ in },
@@ -134,7 +136,7 @@ import Values
       return SecureClient.Reply(status: query == "/a" ? 404 : 403, body: answer.encoded)
     }
     let pending = ObjectComparison.Pending(object: hook, path: "/a", change: .creation(hook))
-    let application = ObjectApplication(
+    let application = ObjectWriter(
       method: .serverSide,
       prerequisites: Prerequisites(changing: []),
       events: { _ in }
@@ -162,7 +164,7 @@ import Values
         #expect(note.contains("from the manifest") && !note.contains("correct-horse"))
         warned()
       }
-      try await ObjectApplication(
+      try await ObjectWriter(
         method: .serverSide,
         prerequisites: Prerequisites(changing: []),
         events: events

@@ -258,7 +258,7 @@ import Values
     let annotations: JSONValue = isStatic ? ["kubernetes.io/config.mirror": "1"] : [:]
     let spec: JSONValue = ["hostNetwork": true, "volumes": [["hostPath": ["path": .string(path)]]]]
     let pod: JSONValue = ["metadata": ["annotations": annotations], "spec": spec]
-    #expect(EndpointPods.mayHoldEndpoint(pod) == holds)
+    #expect(EndpointStaticPodCheck.mayHoldEndpoint(pod) == holds)
   }
 
   @Test func thePodNetworkComesFirstAndNamespacesTakeTurns() {

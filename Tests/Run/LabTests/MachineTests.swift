@@ -29,7 +29,7 @@ import Values
     return MachineScripts(
       names: names,
       machine: machine,
-      ports: Fabric(names: names, topology: topology).ports(of: machine),
+      ports: LabNetwork(names: names, topology: topology).ports(of: machine),
       gateway: topology.operatorAddress,
       directory: MachineDirectory(path: path)
     )
@@ -50,7 +50,7 @@ import Values
 
   @Test func endsOfALinkShareABridge() throws {
     let topology = try topology()
-    let fabric = Fabric(
+    let fabric = LabNetwork(
       names: LabNames(topology: topology.name, directory: "/lab"),
       topology: topology
     )
@@ -69,10 +69,10 @@ import Values
   @Test func scriptsPassShellcheck() async throws {
     let topology = try topology()
     let scripts = try scripts("a")
-    let fabric = Fabric(names: scripts.names, topology: topology)
+    let fabric = LabNetwork(names: scripts.names, topology: topology)
     let texts = [
       scripts.start, scripts.container, fabric.setupScript,
-      Fabric.removalScript(lab: "kwl-a-12345"),
+      LabNetwork.removalScript(lab: "kwl-a-12345"),
       RootFileSystem.containerFinish, MachineSeed.systemctl, MachineSeed.ctr,
     ]
     for text in texts {

@@ -50,7 +50,7 @@ import Values
     return MachineScripts(
       names: names,
       machine: topology.machines[index],
-      ports: Fabric(names: names, topology: topology).ports(of: topology.machines[index]),
+      ports: LabNetwork(names: names, topology: topology).ports(of: topology.machines[index]),
       gateway: topology.operatorAddress,
       directory: MachineDirectory(path: "/lab/it's/x"),
       binds: binds

@@ -23,7 +23,7 @@ import Values
     return MachineScripts(
       names: names,
       machine: topology.machines[0],
-      ports: Fabric(names: names, topology: topology).ports(of: topology.machines[0]),
+      ports: LabNetwork(names: names, topology: topology).ports(of: topology.machines[0]),
       gateway: topology.operatorAddress,
       directory: MachineDirectory(path: directory)
     )

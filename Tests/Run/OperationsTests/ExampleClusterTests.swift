@@ -31,7 +31,7 @@ import Foundation
     #expect(result.diagnostics.map(\.description) == [])
     let spec = try #require(result.spec)
       .resolvingPaths(besideSpec: "\(Self.directory)/\(name)/cluster.yaml", home: "/nonexistent")
-    let files = try await SpecFiles(of: spec, allowsMissing: true)
+    let files = try await SpecFileProblems(of: spec, allowsMissing: true)
     #expect(files.faults == [])
     // Only what does not belong in a repository may be missing.
     #expect(files.warnings.filter { !$0.contains(".password ") && !$0.contains(".tar ") } == [])

@@ -19,7 +19,7 @@ import Testing
       """
     try sandbox.write(journal, to: "/stub/journalctl", mode: 0o755)
     try sandbox.write("", to: "/etc/systemd/system/kubewright-routes.service")
-    let host = HostFiles(units: ["etcd.service", "kubelet.service"], range: .lines(7))
+    let host = HostDiagnosticsScript(units: ["etcd.service", "kubelet.service"], range: .lines(7))
     let before = try await sandbox.snapshot()
     let files = host.parse(try await sandbox.run(host.script).output)
     #expect(try await sandbox.snapshot() == before)
@@ -47,7 +47,7 @@ import Testing
       done
       """
     try sandbox.write(systemctl, to: "/stub/systemctl", mode: 0o755)
-    let host = HostFiles(units: ["etcd.service", "kubelet.service"], range: .lines(1))
+    let host = HostDiagnosticsScript(units: ["etcd.service", "kubelet.service"], range: .lines(1))
     let files = host.parse(try await sandbox.run(host.script).output)
     #expect(files["units.txt"]?.hasPrefix("Id=etcd.service\n\nId=kubelet.service\n") == true)
   }
@@ -61,7 +61,7 @@ import Testing
     let wanted =
       "UTC --no-pager --quiet --all --no-tail --since=1970-01-02 00:01:01 --output=short "
       + "_SYSTEMD_UNIT=etcd.service + _PID=1 UNIT=etcd.service\n"
-    let host = HostFiles(units: ["etcd.service"], range: range)
+    let host = HostDiagnosticsScript(units: ["etcd.service"], range: range)
     #expect(host.parse(try await sandbox.run(host.script).output)["etcd.service.log"] == wanted)
     let log = HostLog.script(for: "etcd", options: range.options)
     #expect(try await sandbox.run(log).output == wanted)
@@ -71,7 +71,7 @@ import Testing
   }
 
   @Test func aHostCannotNameAFileElsewhere() throws {
-    let host = HostFiles(units: [], range: .lines(1))
+    let host = HostDiagnosticsScript(units: [], range: .lines(1))
     let boundary = try #require(host.script.firstMatch(of: /boundary=(\S+)/)).1
     let output = ["../a", "/b", ".c", "d/e", "", "good"].map { "\n\(boundary) \($0)\ntext\n" }
     #expect(host.parse(output.joined()) == ["good": "text\n"])

@@ -60,8 +60,8 @@ struct PoolCommands {
     }
   }
 
-  private func pool(_ session: ClusterSession) -> PoolOperation {
-    PoolOperation(session, timeout: Self.timeout, connect: owner.world.connect)
+  private func pool(_ session: ClusterSession) -> OpenGroupOperation {
+    OpenGroupOperation(session, timeout: Self.timeout, connect: owner.world.connect)
   }
 
   /// Returns the lines of the plan; nil if the spec has not been applied.

@@ -39,7 +39,7 @@ struct PlanCommand: AsyncParsableCommand {
   @Option(help: ArgumentHelp("Also write the plan to a file for `up --plan`.", valueName: "file"))
   var save: String?
 
-  @OptionGroup var losses: LossOption
+  @OptionGroup var losses: NoDestroyOption
   @OptionGroup var rebuilt: RebuildOption
 
   @Flag(help: "Omit the file diffs.")
@@ -94,7 +94,7 @@ struct PlanCommand: AsyncParsableCommand {
       } else {
         plan = try await PlanOperation(session, rebuilding: rebuilt.hosts).run()
       }
-      var pool: PoolPlan = PoolPlan()
+      var pool: OpenGroupPlan = OpenGroupPlan()
       if !session.cluster.openGroups.isEmpty, !plan.isFirst, host.isEmpty {
         do { pool = try await arguments.spec.pool(session, console).plan() } catch let error
           where error is Failure || error is Failures

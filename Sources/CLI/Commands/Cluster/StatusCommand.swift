@@ -97,7 +97,7 @@ struct StatusCommand: ConsoleCommand {
 
   private func text(_ hosts: [HostStatus], _ findings: [Finding]) throws -> String {
     if output == .json { return onlyFindings ? try jsonText(findings) : try jsonText(hosts) }
-    let found: String = LineBreaks.message(findings.text, columns: Terminal.outputColumns)
+    let found: String = LineWrapper.message(findings.text, columns: Terminal.outputColumns)
     if onlyFindings {
       return findings.isEmpty ? "No findings.\n" : String(found.dropFirst())
     }

@@ -23,7 +23,7 @@ struct UpCommand: ConsoleCommand {
   @Flag(name: .shortAndLong, help: "Apply the plan without asking.")
   var yes = false
 
-  @OptionGroup var losses: LossOption
+  @OptionGroup var losses: NoDestroyOption
 
   @Option(name: .shortAndLong, help: "Print text, or the applied plan as json.")
   var output: OutputFormat = .text
@@ -51,7 +51,7 @@ struct UpCommand: ConsoleCommand {
     try await arguments.spec.session(console, showsWarnings: true, isUp: true) { session in
       // Update the members of open groups first, unless spec edits are pending, which must be
       // applied before that. With a saved plan, no new machines are admitted at all.
-      let pool: PoolOperation = arguments.spec.pool(session, console)
+      let pool: OpenGroupOperation = arguments.spec.pool(session, console)
       var early: Result<Void, Incomplete>?
       if saved == nil, pool.isReady {
         do { early = .success(try await changeMembers(pool, console)) } catch let error
@@ -68,7 +68,7 @@ struct UpCommand: ConsoleCommand {
         do { try await apply(saved, current, console) } catch let error
           where error is Incomplete || error is ChecksFailed
         { failure = error }
-        let late: PoolOperation = arguments.spec.pool(current, console)
+        let late: OpenGroupOperation = arguments.spec.pool(current, console)
         if saved == nil, early == nil, late.isReady { try await changeMembers(late, console) }
         if let failure { throw failure }
       }
@@ -76,8 +76,8 @@ struct UpCommand: ConsoleCommand {
     }
   }
 
-  private func changeMembers(_ pool: PoolOperation, _ console: Console) async throws {
-    let failed: [PoolNote] = try await pool.run { plan in
+  private func changeMembers(_ pool: OpenGroupOperation, _ console: Console) async throws {
+    let failed: [MachineNote] = try await pool.run { plan in
       guard !losses.noDestroy || plan.removals.isEmpty else {
         let reason: String = "--no-destroy leaves the members of open groups as they are"
         await console.say("error: \(reason)")

@@ -33,7 +33,7 @@ struct ValidateCommand: ConsoleCommand {
     for index in cluster.hosts.indices where spec.identityFile != nil {
       cluster.hosts[index].ssh?.identityFile = spec.identityFile
     }
-    let files = try await SpecFiles(of: cluster, allowsMissing: allowMissing)
+    let files = try await SpecFileProblems(of: cluster, allowsMissing: allowMissing)
     for warning in files.warnings { await console.say("warning: \(warning)") }
     guard files.faults.isEmpty else { throw Failures(files.faults) }
     let version = cluster.kubernetes.version

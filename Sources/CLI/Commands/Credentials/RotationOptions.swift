@@ -12,7 +12,7 @@ struct RotationOptions: ParsableArguments {
   @Flag(help: "Only show the plan.")
   var dryRun: Bool = false
 
-  @OptionGroup var losses: LossOption
+  @OptionGroup var losses: NoDestroyOption
 
   @OptionGroup var tolerated: TolerateOption
 

@@ -22,13 +22,13 @@ enum FittedTable {
       var rest: [[String]] = rows
       for row in rest.indices { rest[row].remove(at: index) }
       return text(rest, columns: columns, oftenEqual: oftenEqual)
-        + LineBreaks.hanging("\(name.lowercased()) of all: \(value)", columns: columns) + "\n"
+        + LineWrapper.hanging("\(name.lowercased()) of all: \(value)", columns: columns) + "\n"
     }
     return breakingLastColumn(rows, columns) ?? movingCellsDown(rows, columns)
   }
 
   private static func breakingLastColumn(_ rows: [[String]], _ columns: Int) -> String? {
-    let starts: [String] = LineBreaks.lines(of: table(rows.map { Array($0.dropLast()) + [""] }))
+    let starts: [String] = LineWrapper.lines(of: table(rows.map { Array($0.dropLast()) + [""] }))
     let indent: Int = starts[0].count
     guard columns - indent >= narrowestText, starts.count == rows.count + 1 else { return nil }
     var text: String = ""
@@ -42,7 +42,7 @@ enum FittedTable {
     func start(_ count: Int) -> String { table(rows.map { Array($0.prefix(count)) }) }
     let heading: [String] = rows[0]
     let kept: Int = (1..<heading.count).last { width(of: start($0)) <= columns } ?? 1
-    let starts: [String] = LineBreaks.lines(of: start(kept))
+    let starts: [String] = LineWrapper.lines(of: start(kept))
     guard starts.count == rows.count + 1 else { return table(rows) }
     var text: String = starts[0] + "\n"
     for (line, row) in zip(starts, rows).dropFirst() {
@@ -58,14 +58,14 @@ enum FittedTable {
     -> String
   {
     var text: String = ""
-    for line in LineBreaks.lines(of: value) {
+    for line in LineWrapper.lines(of: value) {
       let margin: String = text.isEmpty ? start : String(repeating: " ", count: indent)
-      text += LineBreaks.hanging(margin + line, columns: columns, indent: indent) + "\n"
+      text += LineWrapper.hanging(margin + line, columns: columns, indent: indent) + "\n"
     }
     return text
   }
 
   private static func width(of text: String) -> Int {
-    LineBreaks.lines(of: text).map(\.count).max() ?? 0
+    LineWrapper.lines(of: text).map(\.count).max() ?? 0
   }
 }

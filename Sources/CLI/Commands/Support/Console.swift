@@ -37,10 +37,10 @@ actor Console {
     clear()
     let time: String = "[\(elapsed)] "
     let columns: Int? = Terminal.errorColumns
-    let lines: [String] = LineBreaks.lines(of: text)
-    let indent: Int = time.count + LineBreaks.indent(of: text) + 2
-    let first: String = LineBreaks.hanging(time + lines[0], columns: columns, indent: indent)
-    let rest: [String] = lines.dropFirst().map { LineBreaks.message($0, columns: columns) }
+    let lines: [String] = LineWrapper.lines(of: text)
+    let indent: Int = time.count + LineWrapper.indent(of: text) + 2
+    let first: String = LineWrapper.hanging(time + lines[0], columns: columns, indent: indent)
+    let rest: [String] = lines.dropFirst().map { LineWrapper.message($0, columns: columns) }
     write(([first] + rest).joined(separator: "\n") + "\n", to: STDERR_FILENO, isGood: isGood)
     lastLogged = .now
     activity = nil
@@ -93,7 +93,7 @@ actor Console {
   /// Writes plain text to standard error.
   func say(_ message: String) {
     finish()
-    let text: String = LineBreaks.message(message, columns: Terminal.errorColumns)
+    let text: String = LineWrapper.message(message, columns: Terminal.errorColumns)
     write(text.hasSuffix("\n") ? text : text + "\n", to: STDERR_FILENO)
   }
 
@@ -108,12 +108,12 @@ actor Console {
 
   /// Writes a prose result, which may be word-wrapped.
   func out(message: String) {
-    out(LineBreaks.message(message, columns: Terminal.outputColumns))
+    out(LineWrapper.message(message, columns: Terminal.outputColumns))
   }
 
   /// Writes a plan as a result, without colors.
   func out(plan: String) {
-    out(LineBreaks.plan(plan, columns: Terminal.outputColumns).joined(separator: "\n"))
+    out(LineWrapper.plan(plan, columns: Terminal.outputColumns).joined(separator: "\n"))
   }
 
   /// Writes the text of a plan, in color on a terminal; `isResult`: to standard output.
@@ -122,7 +122,7 @@ actor Console {
     let descriptor = isResult ? STDOUT_FILENO : STDERR_FILENO
     let columns: Int? = Terminal.knownColumns(of: descriptor)
     guard hasColors(descriptor) else {
-      return write(LineBreaks.plan(text, columns: columns).joined(separator: "\n"), to: descriptor)
+      return write(LineWrapper.plan(text, columns: columns).joined(separator: "\n"), to: descriptor)
     }
     control(PlanColors.paint(text, columns: columns), descriptor)
   }
@@ -163,7 +163,7 @@ actor Console {
     }
     endStatus()
     write(
-      LineBreaks.message("\(question) [y/N] ", columns: Terminal.errorColumns),
+      LineWrapper.message("\(question) [y/N] ", columns: Terminal.errorColumns),
       to: STDERR_FILENO
     )
     let answer = try Prompt.answer()?.lowercased() ?? ""

@@ -19,7 +19,7 @@ enum PlanColors {
   /// Returns the text of a plan with colors, and with no control characters other than the color
   /// codes.
   static func paint(_ plan: String, columns: Int? = nil) -> String {
-    LineBreaks.plan(TerminalText.escape(plan, keepingLines: true), columns: columns)
+    LineWrapper.plan(TerminalText.escape(plan, keepingLines: true), columns: columns)
       .map { (line: String) -> String in
         let indent = line.prefix { $0 == " " }
         let text = line.dropFirst(indent.count)

@@ -55,7 +55,7 @@ extension SpecKey {
   func text(columns: Int?) -> String {
     var lines: [String] = []
     func add(_ line: String, indent: Int) {
-      lines.append(LineBreaks.hanging(line, columns: columns, indent: indent))
+      lines.append(LineWrapper.hanging(line, columns: columns, indent: indent))
     }
     add("KEY:      \(path)", indent: 10)
     add("TYPE:     \(type)", indent: 10)

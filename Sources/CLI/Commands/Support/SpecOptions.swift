@@ -168,12 +168,12 @@ struct SpecOptions: ParsableArguments {
   }
 
   /// Returns the connections to machines that the spec does not list.
-  func connect(_ console: Console) -> PoolOperation.Connect {
+  func connect(_ console: Console) -> OpenGroupOperation.Connect {
     { [self] in fleet($0, SudoPasswords(of: $0), console) }
   }
 
-  func pool(_ session: ClusterSession, _ console: Console) -> PoolOperation {
-    PoolOperation(session, timeout: healthLimit, connect: connect(console))
+  func pool(_ session: ClusterSession, _ console: Console) -> OpenGroupOperation {
+    OpenGroupOperation(session, timeout: healthLimit, connect: connect(console))
   }
 
   private func session<Result: Sendable>(

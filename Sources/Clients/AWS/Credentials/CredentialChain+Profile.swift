@@ -7,7 +7,7 @@ extension CredentialChain {
   ///
   /// `through` lists the profiles whose `source_profile` led here.
   ///
-  /// - Throws: `SignIn` if only the AWS CLI can get them; `Failure`, `ServiceError`.
+  /// - Throws: `SignInRequired` if only the AWS CLI can get them; `Failure`, `ServiceError`.
   func credentials(ofProfile name: String, through: [String] = []) async throws -> Credentials? {
     let keys = configuration.profiles[name] ?? [:]
     let origin = "the profile \(name)"
@@ -23,12 +23,12 @@ extension CredentialChain {
       return found
     }
     if keys["sso_account_id"] != nil || keys["sso_role_name"] != nil {
-      throw SignIn(method: .identityCenter, profile: name)
+      throw SignInRequired(method: .identityCenter, profile: name)
     }
     if let found = try Self.keys(in: configuration.inCredentialsFile[name], origin: origin) {
       return found
     }
-    if keys["login_session"] != nil { throw SignIn(method: .console, profile: name) }
+    if keys["login_session"] != nil { throw SignInRequired(method: .console, profile: name) }
     if let command = keys["credential_process"] {
       guard let words = CommandLineWords.split(command), !words.isEmpty else {
         throw Failure(
@@ -94,7 +94,7 @@ extension CredentialChain {
     profile name: String,
     chain: [String]
   ) async throws -> Credentials {
-    if keys["mfa_serial"] != nil { throw SignIn(method: .oneTimeCode, profile: name) }
+    if keys["mfa_serial"] != nil { throw SignInRequired(method: .oneTimeCode, profile: name) }
     let source =
       switch (keys["source_profile"], keys["credential_source"]) {
       case (let profile?, nil): try await credentials(ofSource: profile, of: name, chain: chain)

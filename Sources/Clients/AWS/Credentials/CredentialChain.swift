@@ -67,8 +67,8 @@ package struct CredentialChain: Sendable {
     let name = configuration.profile
     do {
       if let found = try await credentials(ofProfile: name) ?? olderFiles() { return .found(found) }
-    } catch let signIn as SignIn {
-      let words = SignIn.export(name, region: try await region())
+    } catch let signIn as SignInRequired {
+      let words = SignInRequired.export(name, region: try await region())
       do {
         return .found(try await output(of: words, origin: "the profile \(name) (AWS CLI)"))
       } catch let failure as Failure {

@@ -7,7 +7,7 @@ extension Catalog {
   /// Whether etcd has `--flag` at `version`; `flag` is written without dashes.
   package func etcdHas(flag: String, at version: KubernetesVersion) -> Bool {
     flag == "cipher-suites"
-      ? version >= KubernetesVersion(3, 3, 7) : SpanTable.etcd.has(flag, at: version.minor)
+      ? version >= KubernetesVersion(3, 3, 7) : AvailabilityTable.etcd.has(flag, at: version.minor)
   }
 
   /// Returns the environment variable that stops members from checking a peer's address against its

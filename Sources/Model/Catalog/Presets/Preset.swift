@@ -52,7 +52,7 @@ package struct Preset: Sendable {
   }
 
   /// Returns the evidence for one of its charts; nil if there is none.
-  package func publication(ofChart chart: String, version: String) -> Publication? {
+  package func publication(ofChart chart: String, version: String) -> PublishedArtifact? {
     Catalog.standard.publication(of: "\(repository)/\(chart)-\(version).tgz")
   }
 

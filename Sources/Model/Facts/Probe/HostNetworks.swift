@@ -38,13 +38,13 @@ package struct HostNetworks: Sendable, Equatable {
     }
     var exits: [IPAddress.Family: Set<String>] = [:]
     for line in lines[(start + 1)..<end] {
-      let all = NetworkUse.words(line)
+      let all = AddressOrRoute.words(line)
       let words = Array(all.dropFirst())
       switch all.first {
       case "address": read(address: words)
       case "route4": exits[.ipv4, default: []].formUnion(read(route: words))
       case "route6": exits[.ipv6, default: []].formUnion(read(route: words))
-      case "name-server": used.formUnion(words.compactMap(NetworkUse.network))
+      case "name-server": used.formUnion(words.compactMap(AddressOrRoute.network))
       default: continue
       }
     }
@@ -54,12 +54,12 @@ package struct HostNetworks: Sendable, Equatable {
   }
 
   private mutating func read(address words: [String]) {
-    guard let use = NetworkUse(address: words), case .address(let address) = use.kind else {
+    guard let use = AddressOrRoute(address: words), case .address(let address) = use.kind else {
       return
     }
     used.insert(use.network)
-    used.formUnion(NetworkUse.values(of: "peer", in: words).compactMap(NetworkUse.network))
-    guard NetworkUse.values(of: "scope", in: words) == ["global"],
+    used.formUnion(AddressOrRoute.values(of: "peer", in: words).compactMap(AddressOrRoute.network))
+    guard AddressOrRoute.values(of: "scope", in: words) == ["global"],
       Self.passing.isDisjoint(with: words), !address.isLoopback, !address.isLinkLocal
     else { return }
     addresses.append(Address(address: address, subnet: use.network, interface: words[1]))
@@ -67,10 +67,12 @@ package struct HostNetworks: Sendable, Equatable {
 
   /// Reads a route, and returns its interfaces if it is a default route.
   private mutating func read(route words: [String]) -> [String] {
-    guard let first = words.first, !NetworkUse.withoutTarget.contains(first) else { return [] }
-    used.formUnion(NetworkUse.values(of: "via", in: words).compactMap(NetworkUse.network))
-    if let use = NetworkUse(route: words) { used.insert(use.network) }
-    guard first == "default", NetworkUse.values(of: "table", in: words).isEmpty else { return [] }
-    return NetworkUse.values(of: "dev", in: words)
+    guard let first = words.first, !AddressOrRoute.withoutTarget.contains(first) else { return [] }
+    used.formUnion(AddressOrRoute.values(of: "via", in: words).compactMap(AddressOrRoute.network))
+    if let use = AddressOrRoute(route: words) { used.insert(use.network) }
+    guard first == "default", AddressOrRoute.values(of: "table", in: words).isEmpty else {
+      return []
+    }
+    return AddressOrRoute.values(of: "dev", in: words)
   }
 }

@@ -13,7 +13,7 @@ package struct HostSetup: Sendable, Equatable, Codable {
   }
 
   /// The host's addresses, and its routes until Kubewright has changed the host.
-  package var networks: [NetworkUse] = []
+  package var networks: [AddressOrRoute] = []
   /// The name servers in /etc/resolv.conf.
   package var hostResolvers: [IPAddress] = []
   /// The name servers in the file that the kubelet gives to the DNS pods.
@@ -59,9 +59,10 @@ package struct HostSetup: Sendable, Equatable, Codable {
   mutating func read(_ key: String, _ value: String) {
     switch key {
     case "uses":
-      let words = NetworkUse.words(value)
+      let words = AddressOrRoute.words(value)
       let rest = Array(words.dropFirst())
-      let use = words.first == "address" ? NetworkUse(address: rest) : NetworkUse(route: rest)
+      let use =
+        words.first == "address" ? AddressOrRoute(address: rest) : AddressOrRoute(route: rest)
       // Each address implies a route to its subnet.
       guard let use,
         words.first == "address"

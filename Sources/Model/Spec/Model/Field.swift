@@ -20,7 +20,7 @@ struct Field<Root: Sendable>: Sendable {
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,
     _ codec: Codec<Value>,
-    change: KeyChange,
+    change: KeyChangeEffect,
     doc: () -> String
   ) -> Self {
     value(key, target, codec, isRequired: true, change, doc()) { _ in .required }
@@ -31,7 +31,7 @@ struct Field<Root: Sendable>: Sendable {
     _ key: String,
     _ target: any WritableKeyPath<Root, Value> & Sendable,
     _ codec: Codec<Value>,
-    change: KeyChange,
+    change: KeyChangeEffect,
     doc: () -> String
   ) -> Self {
     value(key, target, codec, change, doc()) { start in
@@ -45,7 +45,7 @@ struct Field<Root: Sendable>: Sendable {
     _ target: any WritableKeyPath<Root, Value?> & Sendable,
     _ codec: Codec<Value>,
     absent: String,
-    change: KeyChange,
+    change: KeyChangeEffect,
     doc: () -> String
   ) -> Self {
     let doc = doc()
@@ -77,7 +77,7 @@ struct Field<Root: Sendable>: Sendable {
     _ codec: Codec<Value>,
     none: Value,
     absent: String,
-    change: KeyChange,
+    change: KeyChangeEffect,
     doc: () -> String
   ) -> Self {
     value(key, target, codec, change, doc()) { _ in
@@ -92,7 +92,7 @@ struct Field<Root: Sendable>: Sendable {
     _ target: any WritableKeyPath<Root, Value> & Sendable,
     _ codec: Codec<Value>,
     isRequired: Bool = false,
-    _ change: KeyChange,
+    _ change: KeyChangeEffect,
     _ doc: String,
     presence: @escaping @Sendable (_ start: Root) -> FieldShape.Presence,
     isAbsent: @escaping @Sendable (Value) -> Bool = { _ in false }

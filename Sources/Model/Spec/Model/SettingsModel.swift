@@ -213,7 +213,7 @@ enum SettingsModel {
     _ target: any WritableKeyPath<Root, FlagValues> & Sendable,
     of names: SettingNames,
     example: JSONValue,
-    change: KeyChange
+    change: KeyChangeEffect
   ) -> Field<Root> {
     .defaulted("flags", target, .flags(of: names, example: example), change: change) {
       "More flags, without their dashes."

@@ -65,7 +65,7 @@ struct FieldShape: Sendable {
   let doc: String
   let presence: Presence
   let shape: Shape
-  let change: KeyChange
+  let change: KeyChangeEffect
   /// Whether `null` removes an inherited value of the key, and of the keys inside it.
   var isRemovable = false
   var isInExamples = false

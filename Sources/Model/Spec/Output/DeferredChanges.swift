@@ -50,7 +50,7 @@ extension FieldShape {
   }
 }
 
-extension KeyChange.Scope {
+extension KeyChangeEffect.Scope {
   fileprivate func covers(_ old: JSONValue?, _ new: JSONValue?) -> Bool {
     switch self {
     case .every: true

@@ -47,7 +47,7 @@ extension SpecKey {
     }
   }
 
-  private static func sentence(of change: KeyChange) -> String {
+  private static func sentence(of change: KeyChangeEffect) -> String {
     switch change {
     case .applied: "`kubewright up` applies it."
     case .nextRun: "The next command uses it."

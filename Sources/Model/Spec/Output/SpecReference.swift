@@ -100,7 +100,7 @@ private struct Page {
     }
   }
 
-  private func text(of change: KeyChange) -> String {
+  private func text(of change: KeyChangeEffect) -> String {
     switch change {
     case .applied: "`up`"
     case .nextRun: "next run"

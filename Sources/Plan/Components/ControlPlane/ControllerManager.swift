@@ -18,8 +18,8 @@ package enum ControllerManager: Component {
     context.isControlPlane ? try server(context).renewable(context) : []
   }
 
-  private static func server(_ context: HostContext) throws -> LeaderElected {
-    try LeaderElected(
+  private static func server(_ context: HostContext) throws -> LeaderElectedComponent {
+    try LeaderElectedComponent(
       component: .controllerManager,
       noun: "controller manager",
       purpose: "Runs the controllers of Kubernetes.",

@@ -18,9 +18,9 @@ package enum Scheduler: Component {
     context.isControlPlane ? try server(context).renewable(context) : []
   }
 
-  private static func server(_ context: HostContext) -> LeaderElected {
+  private static func server(_ context: HostContext) -> LeaderElectedComponent {
     let files = configuration(context)
-    return LeaderElected(
+    return LeaderElectedComponent(
       component: .scheduler,
       noun: "scheduler",
       purpose: "Assigns pods to nodes.",

@@ -71,7 +71,7 @@ package enum VirtualIP: Component {
     else { return facts }
     let name = setup.networks.compactMap(\.interface).first { $0 != "lo" } ?? "eth0"
     setup.networks.append(
-      NetworkUse(.address(own), network: CIDR(base: own, prefix: 8), interface: name)
+      AddressOrRoute(.address(own), network: CIDR(base: own, prefix: 8), interface: name)
     )
     facts.setup = setup
     return facts

@@ -47,14 +47,15 @@ package enum Explain {
   }
 
   /// `since 1.19, deprecated in 1.21, up to 1.23 (source)`.
-  static func history(_ record: FlagRecord) -> String {
+  static func history(_ record: VersionAvailability) -> String {
     var parts = [record.first.map { "since \($0)" } ?? "in every version from 1.11 on"]
     if let deprecated = record.deprecated { parts.append("deprecated in \(deprecated)") }
     if let last = record.last { parts.append("up to \(last)") }
     return "\(parts.joined(separator: ", ")) (\(record.source))"
   }
 
-  static func lines(_ reason: ComponentSetting.Reason?, _ record: FlagRecord?) -> [String] {
+  static func lines(_ reason: ComponentSetting.Reason?, _ record: VersionAvailability?) -> [String]
+  {
     var lines: [String] = []
     if let reason { lines.append("  \(reason.why)") }
     if let record { lines.append("  version: \(history(record))") }

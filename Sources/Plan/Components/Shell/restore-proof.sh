@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # shellcheck shell=sh disable=SC2154 # other files set these variables
-# Proves the data of a restore while the cluster runs. DataReport.swift reads the output.
+# Proves the data of a restore while the cluster runs. RestoreDataReport.swift reads the output.
 
 # restore_report: prints the report of an interrupted run, if its data is still there.
 restore_report() {

@@ -31,7 +31,7 @@ package struct ObservedState: Sendable {
   package private(set) var moves: Moves?
   /// The Services in the API; read only if the spec shrinks the service network or the node port
   /// range.
-  package private(set) var services: [ServerChanges.Service]?
+  package private(set) var services: [APIServerSettingChecks.Service]?
   /// The warnings from all parts read so far.
   package private(set) var warnings: [String] = []
 
@@ -53,7 +53,9 @@ package struct ObservedState: Sendable {
   package func with(_ leaving: Leaving) -> Self { with(\.leaving, leaving) }
   package func with(_ moves: Moves) -> Self { with(\.moves, moves) }
   package func with(hosts: [HostState]) -> Self { with(\.resources, hosts) }
-  package func with(services: [ServerChanges.Service]?) -> Self { with(\.services, services) }
+  package func with(services: [APIServerSettingChecks.Service]?) -> Self {
+    with(\.services, services)
+  }
   package func adding(warnings more: [String]) -> Self { with(\.warnings, warnings + more) }
 
   private func with<Part>(_ path: WritableKeyPath<Self, Part>, _ part: Part) -> Self {

@@ -80,7 +80,7 @@ package enum PlanText {
     "note: previous values are hidden where they could contain a password: in a chart's data, "
     + "arguments and variables, beside a secret, and in files that others have edited"
 
-  /// Whether a diff has placeholders for values hidden by `ObjectMask`, or for hidden lines of a
+  /// Whether a diff has placeholders for values hidden by `ObjectRedactor`, or for hidden lines of a
   /// file.
   private static func hasHiddenValues(_ text: String) -> Bool {
     text.split(separator: "\n").contains { line in

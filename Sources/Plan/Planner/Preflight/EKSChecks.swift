@@ -60,7 +60,7 @@ package enum EKSChecks {
     let getsKubelet = host.changes.contains {
       $0.id.kind == Binary.kind && $0.id.name.hasSuffix("/\(Kubelet.name)") && $0.action != .remove
     }
-    return (isNode ? JoinedNode(host: host, membership: membership).faults : [])
+    return (isNode ? JoinedNodeChecks(host: host, membership: membership).faults : [])
       + (getsKubelet ? [newerWorkers(membership)].compactMap(\.self) : [])
   }
 

@@ -64,7 +64,7 @@ struct HostConflicts {
         + PresetConflicts(cluster: cluster, host: host).conflicts
       let conflicts =
         networks.conflicts(on: host) + resolvers.conflicts(on: host)
-        + Leftovers(cluster: cluster, host: host).conflicts + Self.closedPorts(of: host)
+        + ForeignLeftovers(cluster: cluster, host: host).conflicts + Self.closedPorts(of: host)
         + system + Self.sharedUUID(of: host, with: uuids[host.setup.productUUID] ?? [])
       for conflict in conflicts {
         let name = host.spec.name
@@ -107,9 +107,9 @@ struct HostConflicts {
   }
 
   private static func closedPorts(of host: ProbedHost) -> [Conflict] {
-    guard let ports = ClosedPorts(host.facts) else { return [] }
+    guard let ports = PodsMissingHostPorts(host.facts) else { return [] }
     let severity: Conflict.Severity = host.isNew ? .doubtful : .fatal
-    return [Conflict(severity, ports.what, why: ClosedPorts.why, remedy: ports.remedy)]
+    return [Conflict(severity, ports.what, why: PodsMissingHostPorts.why, remedy: ports.remedy)]
   }
 
   private static func sharedUUID(of host: ProbedHost, with same: [ProbedHost]) -> [Conflict] {

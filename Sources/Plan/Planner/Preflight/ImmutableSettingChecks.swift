@@ -163,7 +163,7 @@ package enum ImmutableSettingChecks {
       let previous = established(host, in: observedState)
       let wanted = ImmutableHostSettings(host.desired.map(\.resource.id))
       return faults(of: host.host, in: observedState.cluster, from: previous, to: wanted)
-        + NodeChanges(
+        + NodeChangeChecks(
           host: host,
           previous: previous,
           wanted: wanted,

@@ -33,7 +33,7 @@ struct NetworkConflicts {
   func conflicts(on host: ProbedHost) -> [Conflict] {
     // A pod network that the user installs may have any interface.
     guard host.isNew || cluster.network.cni != .none else { return [] }
-    let uses = host.setup.networks.filter { !Leftovers.isOfPodNetwork($0.interface) }
+    let uses = host.setup.networks.filter { !ForeignLeftovers.isOfPodNetwork($0.interface) }
     return networks.flatMap { key, network in
       let overlapping = uses.filter { $0.network.overlaps(network) }
       return [
@@ -44,7 +44,7 @@ struct NetworkConflicts {
   }
 
   private func overlap(
-    _ uses: [NetworkUse],
+    _ uses: [AddressOrRoute],
     with network: CIDR,
     _ key: String,
     on host: ProbedHost
@@ -76,7 +76,7 @@ struct NetworkConflicts {
   ///
   /// Some overlaps are harmless: the cluster's network may be an unused part of a wider network,
   /// and a route may exist to reach pods.
-  private func collides(_ use: NetworkUse, with network: CIDR, on host: ProbedHost) -> Bool {
+  private func collides(_ use: AddressOrRoute, with network: CIDR, on host: ProbedHost) -> Bool {
     switch use.kind {
     case .address(let address):
       return network.contains(address)

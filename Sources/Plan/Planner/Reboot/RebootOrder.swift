@@ -7,7 +7,7 @@ import Values
 
 /// Orders the steps of `kubewright reboot`.
 struct RebootOrder {
-  private let choice: RebootChoice
+  private let choice: RebootSelection
   private let hosts: [String]
   private let members: [String]
   private let servers: [String]
@@ -17,7 +17,7 @@ struct RebootOrder {
   private var observedState: ObservedState { choice.observedState }
   private var request: RebootRequest { choice.request }
 
-  init(_ choice: RebootChoice) {
+  init(_ choice: RebootSelection) {
     self.choice = choice
     hosts = choice.hosts
     members = choice.members
@@ -95,16 +95,16 @@ struct RebootOrder {
   }
 
   /// Returns the drain decisions, assuming that the hosts in `earlier` are back from their reboots.
-  private func drains(after earlier: [String]) -> DrainChoice {
-    var drains = DrainChoice(observedState)
+  private func drains(after earlier: [String]) -> DrainDecisions {
+    var drains = DrainDecisions(observedState)
     drains.expectUncordoned(observedState.leftDrained.filter { !hosts.contains($0) })
     drains.expectBack(earlier)
     return drains
   }
 
-  private func need(of host: String) -> DrainChoice.Requirement? {
+  private func need(of host: String) -> DrainDecisions.Requirement? {
     guard nodes.contains(host), !hasRebooted(host) else { return nil }
-    return DrainChoice.Requirement(
+    return DrainDecisions.Requirement(
       host: host,
       node: observedState.nodeName(of: host),
       reason: .reboot
@@ -123,7 +123,7 @@ struct RebootOrder {
     choice.record?.boots[host].map { $0 != observedState.facts[host]?.bootID } ?? false
   }
 
-  @StepList private func steps(of batch: [String], _ drains: DrainChoice) -> [Step] {
+  @StepList private func steps(of batch: [String], _ drains: DrainDecisions) -> [Step] {
     let due = batch.filter { !hasRebooted($0) }
     let pods = drains.steps(for: batch.compactMap(need))
     let drained = pods.drained
@@ -176,7 +176,7 @@ extension Planner {
   package static func plan(_ request: RebootRequest, _ observedState: ObservedState) throws
     -> ClusterPlan
   {
-    let choice = RebootChoice(observedState: observedState, request: request)
+    let choice = RebootSelection(observedState: observedState, request: request)
     guard choice.faults.isEmpty else { throw Failures(choice.faults) }
     let cluster = observedState.cluster
     var plan = ClusterPlan(
@@ -197,14 +197,16 @@ extension Planner {
   package static func rebootedNodes(_ request: RebootRequest, _ observedState: ObservedState)
     -> [String]
   {
-    RebootChoice(observedState: observedState, request: request).hosts.map(observedState.nodeName)
+    RebootSelection(observedState: observedState, request: request).hosts.map(
+      observedState.nodeName
+    )
   }
 
   /// Returns the nodes that a reboot drains.
   package static func drainedNodes(_ request: RebootRequest, _ observedState: ObservedState)
     -> [String]
   {
-    RebootOrder(RebootChoice(observedState: observedState, request: request)).steps.drained.map(
+    RebootOrder(RebootSelection(observedState: observedState, request: request)).steps.drained.map(
       observedState.nodeName
     )
   }

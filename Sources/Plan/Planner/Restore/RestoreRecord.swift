@@ -99,7 +99,8 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   /// Returns an error if `data` from `other` would repeat this restore by mistake.
   ///
   /// Restoring from a member again is allowed, because its data includes all writes since.
-  package func refusalToRepeat(from other: RestoreSource, with data: DataReport) -> Failure? {
+  package func refusalToRepeat(from other: RestoreSource, with data: RestoreDataReport) -> Failure?
+  {
     guard phase != .stopped, !source.isMember, source.isSame(as: other),
       snapshotRevision == nil || snapshotRevision == data.revision
     else { return nil }

@@ -8,7 +8,7 @@ package import Values
 /// Validates the data of a restore before the user confirms.
 package struct RestoreValidation: Sendable {
   private let source: RestoreSource
-  private let data: DataReport
+  private let data: RestoreDataReport
   private let keys: AvailableKeys
   private let cameWithKeys: Bool
   private let release: KubernetesVersion?
@@ -21,7 +21,7 @@ package struct RestoreValidation: Sendable {
   /// `present` has the namespaces and volumes of the running cluster; nil if it does not answer.
   package init(
     of source: RestoreSource,
-    data: DataReport,
+    data: RestoreDataReport,
     keys: AvailableKeys,
     cameWithKeys: Bool = false,
     recorded: KubernetesVersion?,

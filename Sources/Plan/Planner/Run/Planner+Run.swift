@@ -44,9 +44,12 @@ extension Planner {
       plan.steps = order.changes
       plan.next = next(after: earlier, plan, observedState)
     }
-    if intent == .recover { plan.steps = Recovery.withoutEndlessWaits(plan.steps, observedState) }
+    if intent == .recover {
+      plan.steps = RecoveryRules.withoutEndlessWaits(plan.steps, observedState)
+    }
     if intent == .up {
-      plan.warnings += Recovery.warnings(observedState) + ServerChanges(observedState).warnings
+      plan.warnings +=
+        RecoveryRules.warnings(observedState) + APIServerSettingChecks(observedState).warnings
       plan.endingServers = observedState.endingServers
       plan.warnings += plan.endingServers.map {
         """
@@ -56,7 +59,7 @@ extension Planner {
       }
     }
     plan.warnings +=
-      observedState.rebuildWarnings + Drains(observedState).warnings(plan.announcedSteps)
+      observedState.rebuildWarnings + DrainSteps(observedState).warnings(plan.announcedSteps)
     plan.warnings += OutageChecks(observedState)?.warnings(of: plan) ?? []
     if observedState.isPartial, plan.next != .done, intent == .up {
       plan.warnings.append(
@@ -123,7 +126,7 @@ extension Planner {
       plan.stages[plan.stages.count - 1].batches = []
       plan.stages.removeAll { $0.changeCount == 0 }
     }
-    let drains = Drains(observedState)
+    let drains = DrainSteps(observedState)
     plan.stages = drains.splitting(plan.stages)
     if observedState.release != cluster.kubernetes.version { plan.former = observedState.release }
     plan.isFirst = observedState.facts.values.allSatisfy { $0.manifestCluster == nil }

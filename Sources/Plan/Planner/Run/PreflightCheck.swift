@@ -30,9 +30,9 @@ package struct PreflightCheck: Sendable {
   static let all: [Self] = [
     // An unfinished recovery does not block a restore, which is needed if etcd has lost quorum too.
     Self(.answers, [.up, .renew, .reboot, .admit]) {
-      list($0.recovery == .lockedOut ? Recovery.unfinished : nil)
+      list($0.recovery == .lockedOut ? RecoveryRules.unfinished : nil)
     },
-    Self(.answers, [.rotate]) { list($0.recovery == nil ? nil : Recovery.unfinished) },
+    Self(.answers, [.rotate]) { list($0.recovery == nil ? nil : RecoveryRules.unfinished) },
     Self(.answers, changing.union([.renew]), KeyChecks.missingKeys),
     // Resetting only some hosts needs the credentials, to remove them from etcd and the API.
     Self(.answers, [.reset]) {
@@ -119,15 +119,15 @@ package struct PreflightCheck: Sendable {
     Self(.resources, [.restore]) { $0.staticPodFaults },
     Self(.laterUpgrade, changing) { PackageChecks.expiredKeyFaults(of: $0.hosts) },
     Self(.laterUpgrade, changing, PackageChecks.deadRepositoryFaults),
-    Self(.plan, [.up]) { ServerChanges($0).faults },
+    Self(.plan, [.up]) { APIServerSettingChecks($0).faults },
     Self(.plan, [.up]) { $0.serverMoveFaults },
-    Self(.plan, [.up, .recover], Recovery.endpointFaults),
+    Self(.plan, [.up, .recover], RecoveryRules.endpointFaults),
     Self(.plan, [.reset]) { Removal($0).faults },
     Self(.plan, [.up], UpgradeChecks.etcdFaults),
     Self(.plan, [.renew], Renewal.unfinishedRun),
     Self(.plan, [.admit], JoinScope.faults),
     Self(changing) { observedState, plan in try observedState.etcd?.requireStart(in: plan) },
-    Self([.recover], ofPlan: Recovery.requireOnlyCredentials),
+    Self([.recover], ofPlan: RecoveryRules.requireOnlyCredentials),
     Self(changing.union([.renew]).subtracting([.recover])) { observedState, plan in
       if let fault = OutageChecks(observedState)?.fault(of: plan) { throw fault }
     },

@@ -95,7 +95,10 @@ package struct Removal {
   /// A drain step for each node, or the reason for skipping the drain.
   package var drains: [Step] {
     guard !nodes.isEmpty else { return [] }
-    var choice = DrainChoice(observedState, leaving: Set(nodes + Drains(observedState).leaving))
+    var choice = DrainDecisions(
+      observedState,
+      leaving: Set(nodes + DrainSteps(observedState).leaving)
+    )
     // `up` has made all other changes by now.
     choice.expectAsInSpec(
       observedState.hosts.filter { !$0.changes.isEmpty }.map(\.host)

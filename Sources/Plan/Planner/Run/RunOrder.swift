@@ -6,14 +6,14 @@ import Spec
 
 /// Orders the steps of a run.
 ///
-/// `RunTargets`, `Transfers`, `EtcdPlan`, `Drains`, `HostHealthChecks` and `Removal` say which
+/// `RunTargets`, `BinaryTransfers`, `EtcdPlan`, `DrainSteps`, `HostHealthChecks` and `Removal` say which
 /// hosts each step is for.
 struct RunOrder {
   private let observedState: ObservedState
   private let stages: [PlannedStage]
   private let parts: RunTargets
-  private let transfers: Transfers
-  private let drains: Drains
+  private let transfers: BinaryTransfers
+  private let drains: DrainSteps
   /// Whether the plan follows a restore.
   private let isRestored: Bool
   /// The wait steps that the previous plan deferred to this plan.
@@ -30,8 +30,8 @@ struct RunOrder {
     self.stages = stages
     self.isRestored = isRestored
     parts = RunTargets(observedState: observedState, stages: stages)
-    transfers = Transfers(observedState: observedState, stages: stages)
-    drains = Drains(observedState)
+    transfers = BinaryTransfers(observedState: observedState, stages: stages)
+    drains = DrainSteps(observedState)
     for case .postpone(let waits, _) in (last?.steps ?? []).map(\.action) { inherited += waits }
   }
 

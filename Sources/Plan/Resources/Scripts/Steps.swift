@@ -43,7 +43,7 @@ extension ManifestEntry {
 
   private static let kinds: [any HostResource.Type] = [
     File.self, Directory.self, Link.self, ManagedBlock.self, Sysctl.self, KernelModule.self,
-    Package.self, KeptPackages.self, RPMKey.self, Binary.self, SystemUser.self, SwapOff.self,
+    Package.self, ManualPackageMarks.self, RPMKey.self, Binary.self, SystemUser.self, SwapOff.self,
     ContainerImage.self, Unit.self, Footprint.self, AbsentFile.self, FirewalldPolicies.self,
     FirewalldDirect.self, StaticPod.self, EtcdData.self, UnpackedArchive.self, FlashImage.self,
   ]

@@ -70,7 +70,7 @@ package struct Applier: Sendable {
     ClientHealth(health: health, followed: stateReader.followed)
   }
 
-  /// - Throws: `Failure`, `Failures` or `ApplicationFailures`; the next run continues where this one stopped.
+  /// - Throws: `Failure`, `Failures` or `DeferredObjectFailures`; the next run continues where this one stopped.
   package func run(_ steps: [Step]) async throws {
     var noted = HealthBaselines()
     // The digest of a binary from an archive is known only after delivery. `sendBinaries` updates
@@ -103,7 +103,7 @@ package struct Applier: Sendable {
     }
   }
 
-  /// Wraps the error of an add-on, manifest or chart in `ApplicationFailures` if work can continue.
+  /// Wraps the error of an add-on, manifest or chart in `DeferredObjectFailures` if work can continue.
   ///
   /// Hosts depend on the pod network, so the error is returned unchanged if that network is down.
   private func classified(_ error: any Error) async -> any Error {
@@ -115,7 +115,7 @@ package struct Applier: Sendable {
       ))
         == true
     else { return error }
-    return ApplicationFailures(failures: failures)
+    return DeferredObjectFailures(failures: failures)
   }
 
   private func makeDelivery(_ observedState: ObservedState, events: @escaping EventSink)
@@ -161,7 +161,7 @@ package struct Applier: Sendable {
       tolerated: healthCheck.tolerated,
       events: events
     )
-    let remover = Remover(clients: clients, events: events)
+    let remover = MembershipRemover(clients: clients, events: events)
     let between = RolloutChecks(clients, stateReader)
     let rebooter = Rebooter(
       observedState: observedState,
@@ -403,6 +403,6 @@ package struct Applier: Sendable {
 }
 
 /// Add-ons, manifests or charts have failed, and the work on hosts can continue without them.
-package struct ApplicationFailures: Error {
+package struct DeferredObjectFailures: Error {
   package let failures: [Failure]
 }

@@ -55,7 +55,7 @@ package struct Fleet: Sendable {
   ) async throws -> Outcomes<Value> {
     let names = hosts.map { Set($0) }
     let chosen = members.filter { names?.contains($0.spec.name) ?? true }
-    let round: SlowHosts.Round = SlowHosts.Round()
+    let round: SlowHostWatchdog.Round = SlowHostWatchdog.Round()
     return try await withThrowingTaskGroup(
       of: (String, Result<Value, Failure>).self
     ) { group in
@@ -109,11 +109,11 @@ package struct Fleet: Sendable {
 
   private static func outcome<Value: Sendable>(
     of member: Member,
-    in round: SlowHosts.Round,
+    in round: SlowHostWatchdog.Round,
     _ work: @escaping @Sendable (Member) async throws -> Value
   ) async throws -> (String, Result<Value, Failure>) {
     do {
-      guard let slow = SlowHosts.current else {
+      guard let slow = SlowHostWatchdog.current else {
         return (member.spec.name, .success(try await work(member)))
       }
       let value: Value = try await slow.run(on: member.spec.name, in: round) {

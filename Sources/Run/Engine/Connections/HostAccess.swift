@@ -54,7 +54,7 @@ package protocol HostAccess: Sendable {
   func bootID() async throws -> String?
 
   /// Updates or reboots the host.
-  func run(_ work: Maintenance, of cluster: String, _ events: @escaping EventSink) async throws
+  func run(_ work: OSMaintenance, of cluster: String, _ events: @escaping EventSink) async throws
     -> ScriptResult
 }
 
@@ -181,12 +181,12 @@ struct ScriptedHost: HostAccess {
   }
 
   package func bootID() async throws -> String? {
-    let result = try await read(Maintenance.bootScript)
+    let result = try await read(OSMaintenance.bootScript)
     guard result.exitCode == 0 else { return nil }
     return result.standardOutput.split(separator: "\n").last.map(String.init)
   }
 
-  package func run(_ work: Maintenance, of cluster: String, _ events: @escaping EventSink)
+  package func run(_ work: OSMaintenance, of cluster: String, _ events: @escaping EventSink)
     async throws -> ScriptResult
   {
     let deadline: Duration = if case .reboot = work { Self.readDeadline } else { .seconds(3600) }

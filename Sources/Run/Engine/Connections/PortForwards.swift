@@ -43,7 +43,7 @@ package actor PortForwards {
   private func reaches(_ address: String, port: Int) async -> Bool {
     let key = "\(address):\(port)"
     if let known = isDirect[key] { return known }
-    let answer = await DirectPorts.answer(of: address, port: port)
+    let answer = await DirectPortProbe.answer(of: address, port: port)
     if answer != .silent, OpenPort.etcd.ports.contains(port) { return answer == .accepted }
     isDirect[key] = answer != .silent
     return answer != .silent

@@ -35,7 +35,7 @@ struct RelayCopy: Sendable {
   }
 
   private enum Start {
-    case listens(Relay)
+    case listens(BinaryRelay)
     case failed(String)
   }
 
@@ -46,7 +46,7 @@ struct RelayCopy: Sendable {
     _ meter: TransferMeter
   ) async throws -> [String: Set<Digest>] {
     guard let transport = fleet[source.name]?.transport else { return [:] }
-    let ports = cluster.artifacts.relayPort.map { $0...$0 } ?? Relay.defaultPorts
+    let ports = cluster.artifacts.relayPort.map { $0...$0 } ?? BinaryRelay.defaultPorts
     var seen: Set<Digest> = []
     let binaries = wanted.values.joined().filter { seen.insert($0.digest).inserted }
     let (starts, start) = AsyncStream<Start>.makeStream(bufferingPolicy: .bufferingOldest(1))
@@ -54,10 +54,12 @@ struct RelayCopy: Sendable {
       // Cancelling the tasks also stops the relay script on the source host.
       defer { group.cancelAll() }
       group.addTask {
-        let script = Relay.serve(binaries, at: source.nodeIP, ports: ports)
+        let script = BinaryRelay.serve(binaries, at: source.nodeIP, ports: ports)
         // Discard the error: it may quote the script's output, which contains the relay's key.
         let result = try? await transport.run(script: script, deadline: Self.lifetime) { line in
-          guard let relay = Relay(line: line, address: source.nodeIP, ports: ports) else { return }
+          guard let relay = BinaryRelay(line: line, address: source.nodeIP, ports: ports) else {
+            return
+          }
           start.yield(.listens(relay))
         }
         start.yield(.failed(result?.standardError ?? "the connection was closed"))
@@ -79,7 +81,7 @@ struct RelayCopy: Sendable {
   private func copy(
     _ wanted: BinaryDelivery.Binaries,
     from source: String,
-    _ relay: Relay,
+    _ relay: BinaryRelay,
     _ meter: TransferMeter
   ) async throws -> [String: Set<Digest>] {
     let outcomes = try await fleet.each(of: Array(wanted.keys)) { member in

@@ -62,7 +62,7 @@ struct APIReader: Sendable {
       .now(),
       renewals.map { Timestamp(seconds: Int64($0.1)) }.max() ?? .now()
     )
-    let outcomes: OutcomeReader = OutcomeReader(api: api, limit: limit)
+    let outcomes: ControlPlaneActivityReader = ControlPlaneActivityReader(api: api, limit: limit)
     let hasServers: Bool = cluster.manages(.servers)
     let hasDNS: Bool = known.contains("coredns")
     async let permissions = optional {

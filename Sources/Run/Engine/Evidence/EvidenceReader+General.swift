@@ -54,7 +54,7 @@ extension EvidenceReader {
     let known: Evidence = evidence
     let answer = try await Response(within: limit * 12) {
       try await clients.withAPI(of: server) { api in
-        async let error: String? = OutcomeReader(api: api, limit: limit).podError()
+        async let error: String? = ControlPlaneActivityReader(api: api, limit: limit).podError()
         let traffic: TrafficProber = TrafficProber(api: api, fleet: stateReader.fleet)
         return (traffic: try await traffic.run(in: known), error: try await error)
       }

@@ -25,16 +25,16 @@ struct ImpactReader {
     {
       observedState = observedState.with(try await nodes(of: observedState.cluster))
       observedState = try await addingMoves(
-        leaving: Drains(observedState).leaving,
+        leaving: DrainSteps(observedState).leaving,
         to: observedState
       )
     }
     observedState = observedState.adding(warnings: try await upgradeWarnings(observedState))
     observedState = observedState.adding(warnings: try await policyWarnings(observedState))
-    guard ServerChanges(observedState).shrinksRanges else { return observedState }
+    guard APIServerSettingChecks(observedState).shrinksRanges else { return observedState }
     let services = try await unlessDown {
       try await clients.withAnyAPI {
-        try await $0.list("/api/v1/services", ServerChanges.Service.init)
+        try await $0.list("/api/v1/services", APIServerSettingChecks.Service.init)
       }
     }
     return observedState.with(services: services)
@@ -80,7 +80,7 @@ struct ImpactReader {
     }
     let release = (observedState.route.last ?? observedState.cluster).kubernetes.version
     let steps =
-      Drains(observedState).forecast(observedState.disrupted, at: release)
+      DrainSteps(observedState).forecast(observedState.disrupted, at: release)
       + Removal(observedState).drains
     let nodes = steps.drained.map(observedState.nodeName).distinct
     let staying = observedState.names(with: .worker).map(observedState.nodeName)

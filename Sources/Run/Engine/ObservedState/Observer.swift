@@ -305,7 +305,7 @@ package struct Observer: Sendable {
     // verified its host key yet.
     let recorded = Set(((try? state.knownHosts()) ?? []).map(\.nodeIP))
     let hosts = cluster.hosts.filter { recorded.contains($0.nodeIP) }
-    return try await DirectPorts.trying(hosts, apiPort: cluster.controlPlane.port) {
+    return try await DirectPortProbe.trying(hosts, apiPort: cluster.controlPlane.port) {
       () async throws -> (ObservedState, any ControlPlane) in
       try await cluster.controlPlaneType.read(.live(intent), after: self.hosts(), stateReader)
     }
@@ -371,9 +371,10 @@ package struct Observer: Sendable {
       ($0.host.name, try stateReader.inputs.resources($0))
     }
     let desired = Dictionary(uniqueKeysWithValues: pairs)
-    try await NewRelease(cluster: observedState.cluster, events: events).validateWithBinaries(
-      desired
-    )
+    try await UnknownReleaseCheck(cluster: observedState.cluster, events: events)
+      .validateWithBinaries(
+        desired
+      )
     return desired
   }
 

@@ -38,7 +38,7 @@ package struct MaintenanceStatus: Sendable {
 
   /// When the service has last reported; nil if it has never run.
   package var heartbeat: Timestamp? { value(.heartbeat).map { Timestamp(seconds: $0) } }
-  package var notes: [PoolNote] { value(.notes) ?? [] }
+  package var notes: [MachineNote] { value(.notes) ?? [] }
   /// The last error of each failing job, by job name.
   package var errors: [String: String] { value(.errors) ?? [:] }
   package var patches: PatchChoice { value(.patches) ?? PatchChoice() }

@@ -170,7 +170,7 @@ package struct WorkloadRestart: Sendable {
     guard let serverAge else { return }
     // For a new token key, API servers restart twice and kube-proxy does not, so kube-proxy may
     // back off twice.
-    let pauses: Duration = ClientEvidence.backoff * (purpose == .newCA ? 1 : 2)
+    let pauses: Duration = ClientReconnectDetector.backoff * (purpose == .newCA ? 1 : 2)
     let rest: Duration = min(pauses, timeout) - serverAge
     let poll: Poll = Poll(until: Step.Condition.nodesFollow.rawValue, timeout: rest, events)
     _ = try await poll.again("up to \(pauses.components.seconds) s", after: rest)

@@ -35,7 +35,7 @@ package struct RestoreObserver: Sendable {
   /// If the restore continues an interrupted restore, the result includes the earlier validation
   /// report.
   package func observe(_ source: RestoreSource, mayContinue: Bool) async throws
-    -> (ObservedCluster, RestoreRecord, DataReport?)
+    -> (ObservedCluster, RestoreRecord, RestoreDataReport?)
   {
     let observedState: ObservedState = try await observer.hosts()
     try await observer.checkKeys(with: observedState.facts)
@@ -48,7 +48,7 @@ package struct RestoreObserver: Sendable {
       mayContinue: mayContinue,
       at: stateReader.inputs.now()
     )
-    var earlier: DataReport?
+    var earlier: RestoreDataReport?
     if record.id == observedState.restore?.id {
       earlier = try await RestoreValidator(observedState, record, stateReader).earlierReport()
       // The interrupted restore's data is missing, so start over with a new ID. The old ID must not

@@ -23,14 +23,14 @@ package struct RestoreValidator: Sendable {
   }
 
   /// Returns the report of an interrupted run, if its data is still there; its source may be gone.
-  package func earlierReport() async throws -> DataReport? {
+  package func earlierReport() async throws -> RestoreDataReport? {
     guard let seed = fleet[record.seed] else { return nil }
-    return DataReport(try await run(.report, [], on: seed))
+    return RestoreDataReport(try await run(.report, [], on: seed))
   }
 
   /// `upload` is the snapshot of a backup on this machine, with its size in bytes.
   /// - Throws: `Failure` or `Failures` if the data is missing or damaged, or a member lacks room.
-  package func validate(upload: (file: String, size: Int)?) async throws -> DataReport {
+  package func validate(upload: (file: String, size: Int)?) async throws -> RestoreDataReport {
     guard let seed = fleet[record.seed] else {
       throw Failure(.internalError, "there is no connection to \(record.seed)")
     }
@@ -52,7 +52,7 @@ package struct RestoreValidator: Sendable {
       }
       snapshot = [path]
     }
-    guard let report = DataReport(try await run(.validate, snapshot, on: seed)) else {
+    guard let report = RestoreDataReport(try await run(.validate, snapshot, on: seed)) else {
       throw failure(on: record.seed, why: "the response from etcd is incomplete")
     }
     _ = try await fleet.all(of: observedState.names(with: .etcd).filter { $0 != record.seed }) {

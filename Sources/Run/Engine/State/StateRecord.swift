@@ -62,7 +62,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package private(set) var baselines: [String: Baseline]?
   /// The counts of ready pods before each drain, kept until the pods recover; nil if there are
   /// none.
-  var replicas: [Replicas]?
+  var replicas: [ReadyPodCounts]?
   /// The nodes and API server addresses that remained after `up` but are not in the spec; nil if
   /// none.
   var strays: [String]?

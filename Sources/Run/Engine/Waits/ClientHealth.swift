@@ -30,7 +30,7 @@ struct ClientHealth {
   let health: StageHealth
   let followed: ReconnectedServers
 
-  private static let backoff = ClientEvidence.backoff
+  private static let backoff = ClientReconnectDetector.backoff
 
   private var healthCheck: HealthCheck { health.healthCheck }
 
@@ -53,7 +53,7 @@ struct ClientHealth {
     return try await WatchBaseline.settled { try await watches(of: servers) }
   }
 
-  /// Waits for `ClientEvidence`, or until the backoff of every client has ended.
+  /// Waits for `ClientReconnectDetector`, or until the backoff of every client has ended.
   func awaitClients(of hosts: [String], baseline: WatchBaseline) async throws {
     let found = try await health.fleet.apiStarts(on: hosts)
     let age = await followed.youngest(of: found) ?? Self.backoff
@@ -65,7 +65,7 @@ struct ClientHealth {
       return
     }
     let poll = Poll(until: what, timeout: Self.backoff * 3, healthCheck.events)
-    var evidence = ClientEvidence(baseline: previous)
+    var evidence = ClientReconnectDetector(baseline: previous)
     while true {
       let renewed = try await renewals()
       let counted = try await watches(of: hosts)
@@ -100,7 +100,9 @@ struct ClientHealth {
     let found: [String: String]? = try await unlessDown {
       try await healthCheck.clients.withAnyAPI { api -> [String: String] in
         var times: [String: String] = [:]
-        for name in ClientEvidence.leaders { times[name] = try await api.leaderRenewal(of: name) }
+        for name in ClientReconnectDetector.leaders {
+          times[name] = try await api.leaderRenewal(of: name)
+        }
         return times
       }
     }

@@ -25,20 +25,21 @@ package struct FinalComparison: Sendable {
   private var applies: Bool { clients.cluster.manages(.allNodes) }
 
   /// Counts the ready pods before a run, except on `silent` hosts; nil if the API does not answer.
-  package func readyPods(without silent: some Sequence<String>) async throws -> Replicas? {
+  package func readyPods(without silent: some Sequence<String>) async throws -> ReadyPodCounts? {
     guard applies, let all = try await unlessDown({ try await clients.replicas(in: nil) }) else {
       return nil
     }
     let nodes: Set<String> = Set(silent)
     let pods: [NodePod] = all.filter { !nodes.contains($0.node) }
-    return Replicas(of: pods, among: pods)
+    return ReadyPodCounts(of: pods, among: pods)
   }
 
   /// Waits until the pods that were ready `before` are ready again; returns the workloads whose
   /// pods are not.
   ///
   /// The run waits separately for the workloads that `plans` change.
-  package func regressions(since before: Replicas?, after plans: [ClusterPlan] = []) async throws
+  package func regressions(since before: ReadyPodCounts?, after plans: [ClusterPlan] = [])
+    async throws
     -> [Failure]
   {
     guard let before else { return [] }
@@ -46,7 +47,7 @@ package struct FinalComparison: Sendable {
     let ignored: Set<String> = stateReader.tolerated.union(
       changed.compactMap(WorkloadIdentity.init).map(\.name)
     )
-    var last: (lags: [PendingCondition], rest: Replicas)?
+    var last: (lags: [PendingCondition], rest: ReadyPodCounts)?
     // The first pass ignores unschedulable pods. The second gives them at most 20 s, because
     // waiting longer does not help.
     for (limit, needsNodes) in [(timeout, false), (min(timeout, .seconds(20)), true)] {
@@ -106,7 +107,7 @@ package struct FinalComparison: Sendable {
   package func recordedWorkloads(settles: Bool = false) async throws -> [Failure] {
     let record: StateRecord = try state.read()
     var lags: [PendingCondition] = []
-    var open: [Replicas] = []
+    var open: [ReadyPodCounts] = []
     for counts in record.replicas ?? [] where applies {
       let (found, rest) = try await counts.compare(clients, tolerated: stateReader.tolerated)
       lags += found

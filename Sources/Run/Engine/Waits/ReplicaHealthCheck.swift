@@ -28,8 +28,8 @@ struct ReplicaHealthCheck {
   ///
   /// Counts of other `held` hosts are skipped, because their pods may need those still cordoned
   /// nodes.
-  static func due(_ all: [Replicas], _ moment: Phase, _ hosts: [String], held: Set<String>)
-    -> [Replicas]
+  static func due(_ all: [ReadyPodCounts], _ moment: Phase, _ hosts: [String], held: Set<String>)
+    -> [ReadyPodCounts]
   {
     all.filter { counts in
       !counts.hosts.isEmpty && counts.matters(at: .now())
@@ -52,12 +52,12 @@ struct ReplicaHealthCheck {
   /// A failure returns nil during a repair, and on EKS, where the user may lack access. Otherwise
   /// it throws.
   static func count(on hosts: [String], isRepair: Bool, _ healthCheck: HealthCheck) async throws
-    -> Replicas?
+    -> ReadyPodCounts?
   {
     guard isRepair || healthCheck.clients.eks != nil else {
-      return try await Replicas(on: hosts, healthCheck)
+      return try await ReadyPodCounts(on: hosts, healthCheck)
     }
-    return try await unlessDown { try await Replicas(on: hosts, healthCheck) }
+    return try await unlessDown { try await ReadyPodCounts(on: hosts, healthCheck) }
   }
 
   func note(_ hosts: [String], isRepair: Bool) async throws {
@@ -86,7 +86,7 @@ struct ReplicaHealthCheck {
     }
   }
 
-  func store(_ all: [Replicas]) async throws {
+  func store(_ all: [ReadyPodCounts]) async throws {
     guard try stateReader.state.read().replicas ?? [] != all else { return }
     try stateReader.state.update { $0.replicas = all.isEmpty ? nil : all }
     try await stateReader.state.share()
@@ -107,5 +107,5 @@ struct ReplicaHealthCheck {
     return Self.closed(hosts, nodes: nodes)
   }
 
-  private func stored() throws -> [Replicas] { try stateReader.state.read().replicas ?? [] }
+  private func stored() throws -> [ReadyPodCounts] { try stateReader.state.read().replicas ?? [] }
 }

@@ -37,7 +37,7 @@ struct Container: MachineKind {
     try await cache.make(rootFileSystem, progress: progress)
   }
 
-  func bootFiles(ports: [Fabric.Port], management: CIDR) -> [MachineSeed.File] {
+  func bootFiles(ports: [LabNetwork.Port], management: CIDR) -> [MachineSeed.File] {
     let files = [
       MachineSeed.File(path: "etc/systemd/system/lab-interfaces.service", text: Self.interfaces),
       MachineSeed.File(path: "usr/local/libexec/lab-isolate", text: Self.isolate, mode: 0o755),

@@ -13,7 +13,7 @@ import Foundation
 struct MachineDisk: Sendable {
   let topology: Topology
   let machine: Machine
-  let ports: [Fabric.Port]
+  let ports: [LabNetwork.Port]
   let directory: MachineDirectory
   let labDirectory: LabDirectory
 

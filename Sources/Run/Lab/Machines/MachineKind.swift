@@ -23,7 +23,7 @@ protocol MachineKind: Sendable {
   func prepare(in cache: RootFileSystemCache, progress: LabProgress) async throws -> String
 
   /// Returns the files that the machine needs in addition to its names and accounts.
-  func bootFiles(ports: [Fabric.Port], management: CIDR) -> [MachineSeed.File]
+  func bootFiles(ports: [LabNetwork.Port], management: CIDR) -> [MachineSeed.File]
 
   /// Creates the disk from the root file system and the seed, which are in `directory`.
   func makeDisk(in directory: MachineDirectory) async throws

@@ -9,7 +9,7 @@ import Values
 struct MachineScripts: Sendable, Equatable {
   let names: LabNames
   let machine: Machine
-  let ports: [Fabric.Port]
+  let ports: [LabNetwork.Port]
   let gateway: IPAddress
   let directory: MachineDirectory
   /// The local files and directories that are bind-mounted into the lab machine.

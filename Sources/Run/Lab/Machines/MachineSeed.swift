@@ -19,7 +19,7 @@ struct MachineSeed: Sendable {
   let topology: Topology
   let machine: Machine
   /// The machine's interfaces.
-  var ports: [Fabric.Port] = []
+  var ports: [LabNetwork.Port] = []
   /// The public key of the login user.
   let loginKey: String
   /// Reads a file of the shared root file system.

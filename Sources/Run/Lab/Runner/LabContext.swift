@@ -41,7 +41,7 @@ package struct LabContext: Sendable {
   }
 
   var shell: LabShell { LabShell(directory: directory) }
-  var fabric: Fabric { Fabric(names: names, topology: topology) }
+  var fabric: LabNetwork { LabNetwork(names: names, topology: topology) }
 
   func locked<Result>(_ body: () async throws -> Result) async throws -> Result {
     try await FileLock.hold(directory.lock) {

@@ -66,7 +66,7 @@ package struct LabRunner: Sendable {
     guard TextFile.exists(lab.directory.path) else {
       try await LocalCommand("sh", "-s").run(
         "remove the lab's network",
-        input: Fabric.removalScript(lab: lab.names.lab)
+        input: LabNetwork.removalScript(lab: lab.names.lab)
       )
       return
     }
@@ -77,7 +77,7 @@ package struct LabRunner: Sendable {
       for name in lab.directory.machines { try await controlGroups.remove(of: name) }
       try await LocalCommand("sh", "-s").run(
         "remove the lab's network",
-        input: Fabric.removalScript(lab: lab.names.lab)
+        input: LabNetwork.removalScript(lab: lab.names.lab)
       )
       controlGroups.removeParents()
       // Nothing should be mounted under the directory. If something is, its files must not be

@@ -5,7 +5,7 @@ import Values
 /// The files with which a virtual machine sets up its disks, its network and apt.
 struct GuestFiles: Sendable {
   let machine: Machine
-  let ports: [Fabric.Port]
+  let ports: [LabNetwork.Port]
   let management: CIDR
 
   var all: [MachineSeed.File] {
@@ -21,7 +21,7 @@ struct GuestFiles: Sendable {
   }
 
   /// Returns the interface's name for udev, and its addresses for systemd-networkd.
-  private func files(of port: Fabric.Port) -> [MachineSeed.File] {
+  private func files(of port: LabNetwork.Port) -> [MachineSeed.File] {
     let path = "etc/systemd/network/10-\(port.interface)"
     let match = "[Match]\nPermanentMACAddress=\(port.hardwareAddress)\n\n"
     var network = ["[Network]", "IPv6AcceptRA=no"]

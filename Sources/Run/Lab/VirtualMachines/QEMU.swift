@@ -28,7 +28,7 @@ struct QEMU: Sendable, Equatable {
   let accelerator: Accelerator
   /// In bytes.
   let memory: Int
-  let ports: [Fabric.Port]
+  let ports: [LabNetwork.Port]
 
   /// The console goes to standard error, and QEMU's events to standard output.
   var words: [String] {

@@ -79,7 +79,7 @@ struct VirtualMachine: MachineKind {
     return root
   }
 
-  func bootFiles(ports: [Fabric.Port], management: CIDR) -> [MachineSeed.File] {
+  func bootFiles(ports: [LabNetwork.Port], management: CIDR) -> [MachineSeed.File] {
     GuestFiles(machine: machine, ports: ports, management: management).all
   }
 

@@ -79,7 +79,7 @@ package struct ExistingCluster: Sendable {
     return (spec, settings)
   }
 
-  package func losses(_ spec: ClusterSpec) -> [String] { AdoptionLosses(cluster: self).all(spec) }
+  package func losses(_ spec: ClusterSpec) -> [String] { AdoptionWarnings(cluster: self).all(spec) }
 
   /// Whether the API servers allow unauthenticated health checks from load balancers.
   var answersHealthChecks: Bool {

@@ -23,7 +23,7 @@ package actor MaintenanceLoop {
 
   private let timeout: Duration
   private let passphrase: Sensitive?
-  private let connect: PoolOperation.Connect
+  private let connect: OpenGroupOperation.Connect
   private var lastRuns: [Job: Duration] = [:]
   private var errors: [String: String] = [:]
   private var hasFailedMachines: Bool = false
@@ -34,8 +34,11 @@ package actor MaintenanceLoop {
   private var retry: (hosts: [String], time: Duration, pause: Duration)?
 
   /// `passphrase` is that of the shared state, and `timeout` the time limit of each wait.
-  package init(timeout: Duration, passphrase: Sensitive?, connect: @escaping PoolOperation.Connect)
-  {
+  package init(
+    timeout: Duration,
+    passphrase: Sensitive?,
+    connect: @escaping OpenGroupOperation.Connect
+  ) {
     self.timeout = timeout
     self.passphrase = passphrase
     self.connect = connect
@@ -103,8 +106,8 @@ package actor MaintenanceLoop {
   {
     guard errors[Job.groups.rawValue] == nil else { return false }
     let cluster: ClusterSpec = session.cluster
-    let postings: [PoolClient.Posting] =
-      (try? await PoolClient(clients).postings(of: cluster.openGroups)) ?? []
+    let postings: [OpenGroupClient.AnnouncementObject] =
+      (try? await OpenGroupClient(clients).postings(of: cluster.openGroups)) ?? []
     return postings.contains { posting in
       (try? posting.content.get()).map { !cluster.members.contains(where: $0.isFrom) } ?? true
     }
@@ -150,10 +153,10 @@ package actor MaintenanceLoop {
     switch job {
     case .state: try await pull(session)
     case .groups:
-      let pool: PoolOperation = PoolOperation(session, timeout: timeout, connect: connect)
+      let pool: OpenGroupOperation = OpenGroupOperation(session, timeout: timeout, connect: connect)
       guard !session.cluster.openGroups.isEmpty else { return }
       if try session.state.read().outdatedHosts == nil { retry = nil }
-      let failed: [PoolNote] = try await pool.run(
+      let failed: [MachineNote] = try await pool.run(
         clients,
         asService: !once,
         retries: { await self.takeRetry(for: $0) },

@@ -11,8 +11,8 @@ import Values
 /// The caller holds the locks.
 struct MemberSetup: Sendable {
   let session: ClusterSession
-  let client: PoolClient
-  let connect: PoolOperation.Connect
+  let client: OpenGroupClient
+  let connect: OpenGroupOperation.Connect
   /// How long a host may keep other machines waiting.
   let limit: Duration
   /// Returns whether further machines have announced themselves, so that the run should end early.
@@ -33,7 +33,7 @@ struct MemberSetup: Sendable {
   ///
   /// The setup of a slow machine is interrupted, and resumed after the others.
   func admit(_ machines: [HostSpec], failed: inout [String: Failure]) async throws {
-    let previous: [String: PoolNode] = try await client.nodes()
+    let previous: [String: MemberNode] = try await client.nodes()
     // Machines that are already recorded go last, because they may have been slow in the last run.
     let recorded: [String] = try cluster().members.map(\.name)
     var batches: [[HostSpec]] = [
@@ -43,7 +43,7 @@ struct MemberSetup: Sendable {
     while !batches.isEmpty {
       let batch: [HostSpec] = batches.removeFirst()
       guard !batch.isEmpty else { continue }
-      let slow: SlowHosts = SlowHosts(
+      let slow: SlowHostWatchdog = SlowHostWatchdog(
         among: Set(try cluster(with: batch).hosts.filter(\.isOnlyWorker).map(\.name)),
         limit: limit,
         hasQueue: hasArrivals
@@ -78,7 +78,7 @@ struct MemberSetup: Sendable {
   /// Removes the machines whose setup has failed.
   ///
   /// A machine that already had a node may have pods and volumes, so it stays for `up` to repair.
-  private func giveUp(_ machines: Set<String>, nodesBefore: [String: PoolNode]) async throws {
+  private func giveUp(_ machines: Set<String>, nodesBefore: [String: MemberNode]) async throws {
     var removals: [String: String] = [:]
     try session.state.update { record in
       for (index, host) in record.hosts.enumerated() where machines.contains(host.name) {
@@ -97,7 +97,7 @@ struct MemberSetup: Sendable {
   /// Workers follow in batches, so that a machine that arrives does not wait for a large cluster.
   func updateOutdatedHosts() async throws {
     guard let names = try session.state.read().outdatedHosts else { return }
-    let nodes: [String: PoolNode] = try await client.nodes()
+    let nodes: [String: MemberNode] = try await client.nodes()
     var pending: [HostSpec] = try cluster().hosts.filter {
       names.contains($0.name) && $0.canBeUpdated(with: nodes)
     }
@@ -105,7 +105,7 @@ struct MemberSetup: Sendable {
       let batch: [HostSpec] = Array(pending.prefix(session.fleet.width))
       let workers: Set<String> = Set(batch.filter(\.isOnlyWorker).map(\.name))
       do {
-        try await SlowHosts(among: workers, limit: limit, hasQueue: hasArrivals).watching {
+        try await SlowHostWatchdog(among: workers, limit: limit, hasQueue: hasArrivals).watching {
           try await run(on: batch)
         }
         pending.removeFirst(batch.count)
@@ -132,7 +132,7 @@ struct MemberSetup: Sendable {
       [.deadline, .preflight].contains(failure.kind)
     else { return causes }
     if failure.kind == .deadline {
-      let nodes: [String: PoolNode] = try await client.nodes()
+      let nodes: [String: MemberNode] = try await client.nodes()
       for name in machines where nodes[name] == nil { causes[name] = failure }
     }
     guard causes.isEmpty, let only = machines.first else { return causes }
@@ -188,7 +188,7 @@ extension HostSpec {
   fileprivate var isOnlyWorker: Bool { roles == [.worker] }
 
   /// Whether the host is likely to answer, and to pass the health check after a change.
-  func canBeUpdated(with nodes: [String: PoolNode]) -> Bool {
+  func canBeUpdated(with nodes: [String: MemberNode]) -> Bool {
     hasJoined && nodes[name].map { $0.silentSince == nil } ?? !isOnlyWorker
   }
 }

@@ -149,7 +149,7 @@ package struct PatchOperation: Sendable {
     let next: ClusterSession = session.with(cluster)
     let clients: ClusterClients = try await next.stateReader.recordedControlPlane().clients
     let comparison: FinalComparison = FinalComparison(clients, next.stateReader, timeout: timeout)
-    let ready: Replicas? = try await comparison.readyPods(without: [String]())
+    let ready: ReadyPodCounts? = try await comparison.readyPods(without: [String]())
     let approval: Approval = Approval(allowsLosses: false) { plan in
       await next.events(.note("installing Kubernetes \(release)"))
       await next.events(.follows(plan))

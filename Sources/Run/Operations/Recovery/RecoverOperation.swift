@@ -58,7 +58,7 @@ package struct RecoverOperation: Sendable {
         // Throws if an unreachable host's etcd member is working.
         _ = try await observer.servers(of: observedState)
       }
-      let ready: Replicas? = try await steps.readyPods()
+      let ready: ReadyPodCounts? = try await steps.readyPods()
       try await rotate(&steps)
       try await steps.withdrawPreviousAuthorities()
       try await steps.saveEtcd()

@@ -80,7 +80,7 @@ package struct RestoreInput: Sendable {
   }
 
   /// Installs the keys that the data needs in the state directory.
-  func installKeys(for data: DataReport, in session: ClusterSession) throws {
+  func installKeys(for data: RestoreDataReport, in session: ClusterSession) throws {
     try session.createState()
     if let copy, !session.state.hasAuthorities {
       try session.state.install(backup: copy, for: session.cluster.hosts)

@@ -15,7 +15,7 @@ package struct RestoreOperation: Sendable {
   private struct Proposal {
     let plan: ClusterPlan
     let record: RestoreRecord
-    let data: DataReport
+    let data: RestoreDataReport
     let prover: RestoreValidator
   }
 
@@ -132,7 +132,7 @@ package struct RestoreOperation: Sendable {
     do {
       try await Applier(found, stateReader, timeout: timeout).run(observedState.delivery)
       await session.events(.phase("validate the data on \(record.seed)"))
-      let data: DataReport =
+      let data: RestoreDataReport =
         if let earlier { earlier } else { try await prover.validate(upload: input.upload()) }
       if case .snapshot = input.source { record.snapshotRevision = data.revision }
       let last: RestoreRecord? = mayContinue ? try session.state.read().lastRestore : nil

@@ -81,7 +81,7 @@ package struct RotationOperation: Sendable {
         steps.revoked = revocation.record.hosts
         steps.absent = Set(plan.pending?.skippedHosts ?? [])
       }
-      var ready: Replicas?
+      var ready: ReadyPodCounts?
       if let found {
         ready = try await FinalComparison(found.clients, session.stateReader).readyPods(
           without: found.observedState.skipped.keys + steps.revoked

@@ -52,12 +52,12 @@ struct RotationSteps: Sendable {
   }
 
   /// Counts the ready pods on the hosts that take part; nil if the API does not answer.
-  func readyPods() async throws -> Replicas? {
+  func readyPods() async throws -> ReadyPodCounts? {
     try await FinalComparison(try await clients(), session.stateReader).readyPods(without: absent)
   }
 
   /// Returns the workloads that have lost pods since the count `ready`, and recorded stray hosts.
-  func leftovers(since ready: Replicas?) async throws -> [Failure] {
+  func leftovers(since ready: ReadyPodCounts?) async throws -> [Failure] {
     let comparison = FinalComparison(try await clients(), session.stateReader, timeout: timeout)
     return try await comparison.recordedHosts() + comparison.regressions(since: ready)
   }
@@ -148,7 +148,7 @@ struct RotationSteps: Sendable {
 
   /// Checks that the API endpoint does not depend on static pods whose kubeconfigs become invalid.
   func requireLastingEndpoint() async throws {
-    try await EndpointPods.requireNone(
+    try await EndpointStaticPodCheck.requireNone(
       clients(),
       tolerated: session.stateReader.tolerated,
       absentNodes: Set(revoked)

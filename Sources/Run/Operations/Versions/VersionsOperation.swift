@@ -63,7 +63,7 @@ package struct VersionsOperation: Sendable {
       for part in parts {
         guard let path = part.workload,
           let live = try await api.get("/apis/apps/v1/namespaces/\(path)"),
-          let release = PresetAgent.versions(live).compactMap({ $0 }).first
+          let release = OperatorDaemonSet.versions(live).compactMap({ $0 }).first
         else { continue }
         found[part.name] = [VersionedPart.bare(release.description)]
       }

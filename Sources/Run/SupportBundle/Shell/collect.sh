@@ -1,4 +1,4 @@
-# shellcheck shell=sh disable=SC2154 # HostFiles sets $boundary and $units
+# shellcheck shell=sh disable=SC2154 # HostDiagnosticsScript sets $boundary and $units
 # SPDX-License-Identifier: Apache-2.0
 # Prints the logs and the state of a host, and changes nothing. It reads no configuration file, no
 # environment and no arguments of processes, because they hold secrets.

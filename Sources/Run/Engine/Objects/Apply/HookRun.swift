@@ -9,7 +9,7 @@ import Values
 
 /// Creates the hooks of one event in their order, and waits for each Job and Pod among them.
 struct HookRun: Sendable {
-  let application: ObjectApplication
+  let application: ObjectWriter
   let timeout: Duration
   let api: KubernetesAPI
 

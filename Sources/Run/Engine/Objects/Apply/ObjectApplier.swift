@@ -15,7 +15,7 @@ struct ObjectApplier: Sendable {
   func run(_ step: ObjectStep, _ healthCheck: HealthCheck, events: @escaping EventSink) async throws
   {
     try await reader.clients.withAnyAPI { api in
-      try await ObjectRun(
+      try await ObjectStepRunner(
         desired: reader.planned(api),
         isBlind: reader.isBlind,
         timeout: healthCheck.timeout,

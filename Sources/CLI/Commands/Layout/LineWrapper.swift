@@ -1,0 +1,119 @@
+// SPDX-License-Identifier: Apache-2.0
+
+/// Word-wraps text.
+///
+/// Text is not wrapped if the width is unknown (`columns` is nil).
+enum LineWrapper {
+  /// The commands that appear in remedies without backticks.
+  private static let binaries: Set<String> = [
+    "kubewright", "kubectl", "journalctl", "systemctl", "ssh-keygen", "ssh-keyscan", "aws", "sudo",
+    "chmod",
+  ]
+
+  /// Wraps a message, except for the commands and files in it, which users copy.
+  ///
+  /// Commands and files are indented by four, below a remedy or below an indented line that ends
+  /// with a colon. The reasons right below an error or a finding have the same indent, and are
+  /// wrapped.
+  static func message(_ text: String, columns: Int?) -> String {
+    var isReason: Bool = false
+    return lines(of: text).map { (line: String) -> String in
+      let depth: Int = indent(of: line)
+      let breaks: Bool = depth < 4 || isReason
+      isReason = depth == 0 ? !line.isEmpty : depth >= 4 && isReason && !line.hasSuffix(":")
+      return breaks ? hanging(line, columns: columns) : line
+    }.joined(separator: "\n")
+  }
+
+  /// Returns the lines of a plan, each wrapped to `columns`.
+  ///
+  /// Diff lines, which are indented by eight spaces, are never wrapped.
+  static func plan(_ text: String, columns: Int?) -> [String] {
+    guard let columns else { return lines(of: text) }
+    // The planner has already wrapped long lists of steps at a greater width, so rejoin those lines
+    // before wrapping them.
+    var groups: [[String]] = []
+    for line in lines(of: text) {
+      if indent(of: line) == 6, let last = groups.last?.last, last.hasSuffix(","),
+        indent(of: last) < 8
+      {
+        groups[groups.count - 1].append(line)
+      } else {
+        groups.append([line])
+      }
+    }
+    return groups.flatMap { (group: [String]) -> [String] in
+      guard indent(of: group[0]) < 8, group.contains(where: { $0.count > columns }) else {
+        return group
+      }
+      let rest: String = group.dropFirst().map { " \($0.dropFirst(6))" }.joined()
+      return [hanging(group[0] + rest, columns: columns)]
+    }
+  }
+
+  /// Wraps one line, and indents continuation lines by `indent`, or else by two more than the
+  /// first.
+  ///
+  /// A word or command is never split, even if it is too long, so that it can be copied.
+  static func hanging(_ line: String, columns: Int?, indent: Int? = nil) -> String {
+    guard let columns, line.count > columns else { return line }
+    let margin: String = String(repeating: " ", count: indent ?? Self.indent(of: line) + 2)
+    var done: [String] = []
+    var current: String = ""
+    for word in joiningCommands(words(of: line)) {
+      let bare: String = String(word.drop { $0 == " " })
+      if current.count + word.count <= columns || current.count <= margin.count || bare.isEmpty {
+        current += word
+      } else {
+        done.append(current)
+        current = margin + bare
+      }
+    }
+    return (done + [current]).joined(separator: "\n")
+  }
+
+  static func lines(of text: String) -> [String] {
+    text.split(separator: "\n", omittingEmptySubsequences: false).map { String($0) }
+  }
+
+  static func indent(of line: String) -> Int { line.prefix { $0 == " " }.count }
+
+  /// Joins the words of a command in parentheses or at the end of a line, so that it is not
+  /// wrapped.
+  ///
+  /// A user who copied only part of a command could run something unintended.
+  private static func joiningCommands(_ words: [String]) -> [String] {
+    var parts: [String] = []
+    var rest: ArraySlice<String> = words[...]
+    while var part = rest.popFirst() {
+      let isEnclosed: Bool = part.hasPrefix(" (")
+      let before: String = parts.last ?? ":"
+      let isAnnounced: Bool = before.hasSuffix(":") || [" run", " with"].contains(before)
+      let name: String = String(part.drop { $0 == " " || $0 == "(" })
+      if isEnclosed || isAnnounced, before != "Usage:", binaries.contains(name) {
+        while !(isEnclosed && part.contains(")")), let next = rest.popFirst() { part += next }
+      }
+      parts.append(part)
+    }
+    return parts
+  }
+
+  /// Splits a line into unbreakable parts, each with its leading spaces.
+  private static func words(of line: String) -> [String] {
+    var words: [String] = []
+    var word: String = ""
+    var backticks: Int = line.count { $0 == "`" }
+    var isQuoted: Bool = false
+    for character in line {
+      if character == "`" {
+        backticks -= 1
+        isQuoted = !isQuoted && backticks > 0
+      } else if character == " ", !isQuoted, let last = word.last, last != " " {
+        words.append(word)
+        word = ""
+      }
+      word.append(character)
+    }
+    return words + [word]
+  }
+}

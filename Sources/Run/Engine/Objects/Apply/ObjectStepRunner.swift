@@ -1,0 +1,159 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+import Manifests
+import Objects
+import Planner
+import Releases
+import Resources
+import Spec
+import Values
+
+/// Runs one step in the API, with the objects that were rendered for its plan.
+struct ObjectStepRunner: Sendable {
+  let desired: DesiredObjects
+  /// Whether the plan was made without the API; changes that it missed are left to the next plan.
+  var isBlind = false
+  /// How long one hook may take, or a rollout without progress.
+  let timeout: Duration
+  /// The nodes that the run skips, whose pods may stall a rollout.
+  var skippedNodes: Set<String> = []
+  var tolerated: Set<String> = []
+  let api: KubernetesAPI
+  let events: EventSink
+
+  var reader: ComparisonReader { ComparisonReader(api: api) }
+
+  func run(_ step: ObjectStep) async throws {
+    switch step {
+    case .apply(let changes): try await apply(changes)
+    case .prune(let changes): try await prune(changes)
+    case .storeDeleteHooks(let changes): try await storeDeleteHooks(changes, of: release(of: step))
+    case .runHooks(let changes) where !changes.contains(where: desired.order.hasChart):
+      try await runDeleteHooks(changes)
+    case .runHooks(let changes): try await runHooks(changes, of: release(of: step))
+    case .awaitRollout: try await awaitRollout(of: release(of: step))
+    case .beginRelease:
+      guard let patch = ChartRecord.patch(beginning: try release(of: step)) else { return }
+      _ = try await api.merge(patch, into: ApplySet.path)
+    case .recordRelease:
+      let release = try release(of: step)
+      _ = try await api.merge(ChartRecord.patch(completing: release), into: ApplySet.path)
+      await events(.stepDone(host: "api", step: release.spec.title))
+    }
+  }
+
+  private func release(of step: ObjectStep) throws -> Release {
+    guard let release = desired.releases.first(where: { $0.spec.release == step.chart }) else {
+      throw Failure(.internalError, "the chart \(step.chart ?? "") was not rendered for the plan")
+    }
+    return release
+  }
+
+  func application(_ prerequisites: Prerequisites) -> ObjectWriter {
+    ObjectWriter(
+      method: desired.method,
+      prerequisites: prerequisites,
+      events: events,
+      webhookTimeout: timeout
+    )
+  }
+
+  /// Applies the listed objects that still differ.
+  ///
+  /// It compares them again, because earlier steps may have installed their CRDs and webhooks.
+  private func apply(_ listed: [ObjectChange]) async throws {
+    var left = Dictionary(listed.map { ($0.identity, $0) }) { first, _ in first }
+    let what = "the API serves all object kinds"
+    let poll = Poll(until: what, timeout: ObjectWriter.timeout, events)
+    while true {
+      let found = try await reader.comparison(of: desired, prunes: false, only: Set(left.keys))
+      let pending = try found.pending.sorted { $0.key < $1.key }.flatMap(\.value).filter {
+        try $0.change.isCovered(by: left[$0.object.identity], isBlind: isBlind)
+      }
+      try await application(found.prerequisites).apply(pending, api)
+      for done in pending { left[done.object.identity] = nil }
+      // After planning without the API, ignore rejected objects if there are charts. The next plan
+      // installs those charts, which may provide what the objects need.
+      guard let fault = found.faults.first, !isBlind || desired.releases.isEmpty else { return }
+      guard found.lacksKinds, try await poll.again(fault.what, after: .seconds(2)) else {
+        throw Failures(found.faults)
+      }
+    }
+  }
+
+  private func prune(_ listed: [ObjectChange]) async throws {
+    let found: ObjectComparison = try await reader.comparison(of: desired, only: [])
+    for kind in found.unreadable { try kind.refuse(listed) }
+    for shown in listed {
+      let removal = found.removals.first {
+        $0.change.identity == shown.identity && $0.change.action == shown.action
+      }
+      // Accept any loss that the plan listed for this step. An object with several owners is
+      // garbage-collected with whichever owner is deleted last.
+      var covered = shown
+      covered.losses = listed.flatMap(\.losses)
+      guard let removal, try removal.change.isCovered(by: covered, isBlind: isBlind) else {
+        continue
+      }
+      if let patch = removal.patch {
+        if try await !withdrawFields(removal) { _ = try await api.merge(patch, into: removal.path) }
+      } else if shown.turn == .earlyRemovals {
+        try await application(found.prerequisites).delete(removal.path, shown.name, api)
+      } else {
+        try await api.delete(removal.path)
+      }
+      await events(.stepDone(host: "api", step: shown.name))
+    }
+  }
+
+  /// Removes the fields that Kubewright manages from an object, with an empty server-side apply.
+  ///
+  /// Returns false if the fields stay, for example because the object is invalid without them.
+  private func withdrawFields(_ removal: ObjectRemoval) async throws -> Bool {
+    guard let empty = removal.withdrawal else { return false }
+    let result: ApplyResult = try await api.apply(
+      empty,
+      at: removal.path,
+      present: nil,
+      by: .serverSide
+    )
+    guard case .refused(let refusal) = result else { return true }
+    guard !refusal.mayPass else { throw empty.failure(refusal) }
+    await events(.note("warning: \(removal.change.name) keeps its fields: \(refusal.message)"))
+    return false
+  }
+
+  private func runHooks(_ listed: [ObjectChange], of release: Release) async throws {
+    let hooks = listed.compactMap { change in
+      (change.turn == .hooksBefore ? release.hooksBefore : release.hooksAfter)
+        .first { $0.object.identity == change.identity }
+    }
+    let application = application(Prerequisites(changing: hooks.map(\.object)))
+    try await HookRun(application: application, timeout: timeout, api: api).run(hooks)
+  }
+
+  private func awaitRollout(of release: Release) async throws {
+    try await awaitRollout(release.awaitedFirst, of: release)
+    guard let agent = release.agent else { return }
+    let poll: Poll = Poll(until: "the chart \(release.spec.name) runs", timeout: timeout, events)
+    while let live = try await api.get(agent.path) {
+      guard let reason = agent.lag(of: live) else {
+        return try await awaitRollout([agent.object], of: release)
+      }
+      guard try await !poll.again(reason) else { continue }
+      var failure: Failure = poll.failure(reason)
+      failure.recommend(
+        Remedy("read the log of the operator in \(release.spec.namespace), and \(.runAgain)")
+      )
+      throw failure
+    }
+  }
+
+  private func awaitRollout(_ objects: [APIObject], of release: Release) async throws {
+    let loop: WorkloadWait = WorkloadWait(timeout: timeout, tolerated: tolerated, events: events)
+    try await RolloutWatch(.server(api), objects, without: skippedNodes, loop)
+      .wait(until: "the chart \(release.spec.name) runs")
+  }
+}

@@ -1,0 +1,117 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+package import Planner
+package import Spec
+package import Values
+
+/// Reads and writes the objects of open groups.
+package struct OpenGroupClient: Sendable {
+  /// A ConfigMap in an open group's namespace, by which a machine announces that it wants to join.
+  package struct AnnouncementObject: Sendable {
+    package let title: String
+    package let content: Result<JoinAnnouncement, Failure>
+    fileprivate let path: String
+    fileprivate let created: String
+    fileprivate let hasFinalizers: Bool
+  }
+
+  private let clients: ClusterClients
+
+  package init(_ clients: ClusterClients) {
+    self.clients = clients
+  }
+
+  /// Returns the announcements, the oldest first.
+  package func postings(of groups: [OpenGroup]) async throws -> [AnnouncementObject] {
+    var found: [AnnouncementObject] = []
+    for group in groups {
+      found += try await clients.withAnyAPI { try await Self.postings(of: group, $0) }
+    }
+    return found.sorted { ($0.created, $0.path) < ($1.created, $1.path) }
+  }
+
+  private static func postings(of group: OpenGroup, _ api: KubernetesAPI) async throws
+    -> [AnnouncementObject]
+  {
+    let collection: String = "/api/v1/namespaces/\(JoinAccess.namespace(of: group.name))/configmaps"
+    // Use small pages, because each ConfigMap can be up to 1 MiB. A quota limits their number.
+    let query: String = "?limit=8&fieldSelector=metadata.name%21%3Dkube-root-ca.crt"
+    var found: [AnnouncementObject] = []
+    var rest: String = ""
+    repeat {
+      let page: JSONValue? = try await api.get(
+        collection + query + (rest.isEmpty ? "" : "&continue=\(rest.percentEncoded)")
+      )
+      for item in page?["items"]?.array ?? [] {
+        let name: String = item["metadata"]?["name"]?.string ?? ""
+        let content: Result<JoinAnnouncement, Failure>
+        do throws(Failure) {
+          content = .success(try JoinAnnouncement(item["data"], in: group))
+        } catch {
+          content = .failure(error)
+        }
+        found.append(
+          AnnouncementObject(
+            title: (try? content.get())?.title ?? Excerpt.quoted(name),
+            content: content,
+            path: "\(collection)/\(name.percentEncoded)",
+            created: item["metadata"]?["creationTimestamp"]?.string ?? "",
+            hasFinalizers: item["metadata"]?["finalizers"] != nil
+          )
+        )
+      }
+      rest = page?["metadata"]?["continue"]?.string ?? ""
+    } while !rest.isEmpty
+    return found
+  }
+
+  package func delete(_ postings: [AnnouncementObject]) async throws {
+    for posting in postings {
+      try await clients.withAnyAPI { api in
+        if posting.hasFinalizers {
+          _ = try? await api.merge(["metadata": ["finalizers": .null]], into: posting.path)
+        }
+        try await api.delete(posting.path)
+      }
+    }
+  }
+
+  package func nodes() async throws -> [String: MemberNode] {
+    let pairs: [(String, MemberNode)] = try await clients.withAnyAPI { api in
+      try await api.skim("/api/v1/nodes") { node -> (String, MemberNode) in
+        let status: NodeStatus = NodeStatus(node)
+        let silence: JSONValue? = node["status"]?["conditions"]?.array.first {
+          $0["type"] == "Ready" && $0["status"] == "Unknown"
+        }
+        return (
+          status.name,
+          MemberNode(
+            address: status.internalIP.flatMap { IPAddress($0) },
+            silentSince: silence?["lastTransitionTime"]?.string.flatMap { Timestamp(rfc3339: $0) },
+            hasSubnet: status.podCIDR != nil
+          )
+        )
+      }
+    }
+    return Dictionary(pairs) { $1 }
+  }
+
+  /// Returns the `nodes` whose removal would lose a volume.
+  package func nodesWithVolumes(among nodes: [String]) async throws -> Set<String> {
+    guard try await !clients.volumes(strandedWithout: Set(nodes)).isEmpty else { return [] }
+    var found: Set<String> = []
+    for node in nodes where try await !clients.volumes(strandedWithout: [node]).isEmpty {
+      found.insert(node)
+    }
+    // A volume that only these nodes share blocks the removal of all of them.
+    let rest: Set<String> = Set(nodes).subtracting(found)
+    return try await clients.volumes(strandedWithout: rest).isEmpty ? found : Set(nodes)
+  }
+
+  /// Deletes a Node, and removes its user from the workers' RBAC bindings.
+  package func deleteNode(_ name: String) async throws {
+    _ = try await clients.withAnyAPI { try await MembershipRemover.delete(name, of: nil, $0) }
+  }
+}

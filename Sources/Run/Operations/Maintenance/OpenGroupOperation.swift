@@ -1,0 +1,233 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Components
+package import Engine
+package import Planner
+package import Spec
+import Transport
+import Values
+
+/// Admits the machines that have announced themselves, and removes the members that are gone.
+package struct OpenGroupOperation: Sendable {
+  /// Returns connections to these hosts, which open at first use.
+  package typealias Connect = @Sendable ([HostSpec]) -> Fleet
+
+  private let session: ClusterSession
+  private let timeout: Duration
+  private let connect: Connect
+
+  /// `timeout` is the time limit of each wait.
+  package init(_ session: ClusterSession, timeout: Duration, connect: @escaping Connect) {
+    self.session = session
+    self.timeout = timeout
+    self.connect = connect
+  }
+
+  /// Whether the spec has open groups, and is the one that was applied last.
+  package var isReady: Bool {
+    !session.cluster.openGroups.isEmpty && session.state.hasAuthorities
+      && (try? session.state.read())?.agreedSpec == session.specText
+  }
+
+  /// Returns what `run` would do.
+  package func plan() async throws -> OpenGroupPlan {
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
+    return try await OpenGroupState(session, clients, connect: connect).plan
+  }
+
+  /// Runs `body` with the members that the record has now.
+  package func withMembers<Value>(_ body: (ClusterSession) async throws -> Value) async throws
+    -> Value
+  {
+    guard try !session.isCurrent() else { return try await body(session) }
+    return try await session.with(
+      session.state.read().completing(session.cluster),
+      connect: connect,
+      body
+    )
+  }
+
+  /// Changes the members if the user `agrees`, and returns the machines that have failed to join.
+  ///
+  /// The result includes nodes that do not become Ready, although they stay members.
+  @discardableResult
+  package func run(agrees: (OpenGroupPlan) async throws -> Bool = { _ in true }) async throws
+    -> [MachineNote]
+  {
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
+    let outcome: Outcome = try await run(
+      clients,
+      asService: false,
+      retries: { _ in true },
+      agrees: agrees
+    )
+    guard !outcome.joined.isEmpty else { return outcome.failed }
+    let check: HealthCheck = HealthCheck(
+      clients: clients,
+      timeout: timeout,
+      awaitsNetwork: session.cluster.needsPodNetwork && session.cluster.manifests.isEmpty
+        && session.cluster.allCharts.isEmpty,
+      events: session.events
+    )
+    do {
+      try await check.pass(.nodes, hosts: outcome.joined)
+      return outcome.failed
+    } catch let failure as Failure where failure.kind == .deadline {
+      return try await outcome.failed
+        + clients.nodes(outcome.joined).filter { !$0.ready }.map {
+          MachineNote(.failed, $0.name, "its node is not Ready: \($0.reason)", at: .now())
+        }
+    }
+  }
+
+  struct Outcome {
+    var joined: [String] = []
+    var failed: [MachineNote] = []
+    /// Why the setup ended early, if no machine was the cause.
+    fileprivate var error: (any Error)?
+  }
+
+  /// Changes the members, and does not wait until new nodes are Ready.
+  ///
+  /// With `asService`, it skips machines that have just failed, and leaves slow work to the next
+  /// run if more machines announce themselves. `retries` gets the hosts that have missed a
+  /// membership change, and returns whether to update them now.
+  func run(
+    _ clients: ClusterClients,
+    asService: Bool,
+    retries: @Sendable ([String]) async -> Bool,
+    agrees: (OpenGroupPlan) async throws -> Bool
+  )
+    async throws
+    -> Outcome
+  {
+    let client: OpenGroupClient = OpenGroupClient(clients)
+    let record: StateRecord = try session.state.read()
+    let observedState: OpenGroupState = try await OpenGroupState(
+      session,
+      clients,
+      pausesFailed: asService,
+      connect: connect
+    )
+    let known: [String] = session.cluster.hosts.map(\.name) + observedState.plan.joining.map(\.name)
+    // The kubelet of a removed member registers again when it starts.
+    let strays: [String] = observedState.nodes.keys.filter {
+      record.removedHosts?[$0]?.group != nil && !known.contains($0)
+    }
+    let wanted: [String] = observedState.plan.joining.map(\.title)
+    // Delete the announcements that need no join now, so that they do not fill the ConfigMap quota.
+    try await client.delete(observedState.postings.filter { !wanted.contains($0.title) })
+    var hasWork: Bool = observedState.plan.changesMembers || !strays.isEmpty
+    let outdated: [HostSpec] = session.cluster.hosts.filter {
+      record.outdatedHosts?.contains($0.name) == true
+        && $0.canBeUpdated(with: observedState.nodes)
+    }
+    if !hasWork, !outdated.isEmpty, await retries(outdated.map(\.name)) {
+      hasWork = try await OpenGroupState.silent(outdated, connect).count < outdated.count
+    }
+    guard hasWork else {
+      try await publish(observedState.plan.notes, after: observedState, to: clients)
+      return Outcome()
+    }
+    if observedState.plan.changesMembers, try await !agrees(observedState.plan) { return Outcome() }
+    let answered: [String] =
+      wanted + session.cluster.members.map(\.title)
+      + (observedState.notes + observedState.plan.notes).map(\.machine)
+    let setup: MemberSetup = MemberSetup(
+      session: session,
+      client: client,
+      connect: connect,
+      limit: session.minimumTimeout.limit(.seconds(30))
+    ) {
+      guard asService, let postings = try? await client.postings(of: session.cluster.openGroups)
+      else { return false }
+      return postings.contains { !answered.contains($0.title) }
+    }
+    return try await session.withAppliedSpec {
+      // A member may have returned while the user was asked.
+      let nodes: [String: MemberNode] = try await client.nodes()
+      guard try session.state.read().revocation == record.revocation,
+        observedState.plan.removals.keys.allSatisfy({ nodes[$0] == observedState.nodes[$0] })
+      else {
+        throw Failure(.locked, "the cluster has changed in the meantime")
+      }
+      for name in strays { try await client.deleteNode(name) }
+      let outcome: Outcome = try await changeMembers(observedState, setup)
+      try await publish(
+        observedState.plan.notes + outcome.failed,
+        after: observedState,
+        to: clients
+      )
+      if let error = outcome.error { throw error }
+      try await client.delete(observedState.postings.filter { wanted.contains($0.title) })
+      try await setup.updateOutdatedHosts()
+      return outcome
+    }
+  }
+
+  private func changeMembers(_ observedState: OpenGroupState, _ setup: MemberSetup) async throws
+    -> Outcome
+  {
+    let joining: [HostSpec] = observedState.plan.joining
+    try await setup.remove(observedState.plan.removals)
+    // A member whose node was deleted, or whose system is new, joins again.
+    try session.state.update { record in
+      for (index, host) in record.hosts.enumerated() {
+        guard let phase = joining.first(where: { $0.name == host.name })?.membership?.phase
+        else { continue }
+        record.hosts[index].membership?.phase = phase
+      }
+    }
+    var failures: [String: Failure] = [:]
+    var interruption: (any Error)?
+    do { try await setup.admit(joining, failed: &failures) } catch  where !Task.isCancelled {
+      interruption = error
+    }
+    return Outcome(
+      joined: joining.map(\.name).filter { failures[$0] == nil },
+      failed: joining.compactMap { host in
+        guard let failure = failures[host.name] else { return nil }
+        let reason: String = failure.what + (failure.why.map { ": \($0)" } ?? "")
+        return MachineNote(
+          failed: host.title,
+          hostKey: host.ssh?.hostKey,
+          reason,
+          after: observedState.notes,
+          at: .now()
+        )
+      },
+      error: interruption
+    )
+  }
+
+  private func publish(
+    _ new: [MachineNote],
+    after observedState: OpenGroupState,
+    to clients: ClusterClients
+  )
+    async throws
+  {
+    let now: Timestamp = .now()
+    for note in new where !observedState.notes.contains(where: { $0.text == note.text }) {
+      await session.events(.note("warning: \(note.text)"))
+    }
+    let settled: [String] =
+      new.map(\.machine) + observedState.plan.joining.map(\.title)
+    let kept: [MachineNote] = observedState.notes.filter {
+      $0.kind != .held && $0.isRecent(at: now) && !settled.contains($0.machine)
+    }
+    // Forged announcements must not push out the notes about real machines.
+    let ordered: [MachineNote] = new + kept
+    let all: [MachineNote] = Array(
+      (ordered.filter { $0.kind != .refused } + ordered.filter { $0.kind == .refused }).prefix(100)
+    )
+    guard all != observedState.notes else { return }
+    try await MaintenanceStatus.write(all, as: .notes, to: clients)
+  }
+}
+
+extension HostSpec {
+  /// The host's title, which matches the title of its announcement.
+  fileprivate var title: String { "\(name) at \(nodeIP)" }
+}
