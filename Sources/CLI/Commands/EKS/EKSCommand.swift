@@ -142,7 +142,7 @@ struct EKSMaxPodsCommand: ConsoleCommand {
   )
   var cap: MaxPods.Cap = .automatic
 
-  @Option(help: "The source of the type's data: automatic, table (no request) or ec2.")
+  @Option(help: "Where to look up the instance type: automatic, table (built in) or ec2.")
   var source: AWSContext.TypeSource = .automatic
 
   @Flag(help: "Print a new table of all instance types from EC2 instead.")

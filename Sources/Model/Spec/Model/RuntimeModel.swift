@@ -62,7 +62,7 @@ enum RuntimeModel {
         "key",
         \.repository.key,
         .publicKey,
-        absent: "the key that is beside the packages; with `url`, apt needs one here",
+        absent: "the repository's own signing key; required for apt if `url` is set",
         change: .applied
       ) {
         "The public key that signs the packages. For an upgrade, concatenate several keys"

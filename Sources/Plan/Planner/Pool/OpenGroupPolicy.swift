@@ -5,7 +5,7 @@ package import Values
 
 /// Decides which machines join open groups, and which members leave.
 ///
-/// Callers contact only the machines that the policy names over SSH, and then request the plan.
+/// Callers connect over SSH only to the machines that the policy selects, and then request the plan.
 package struct OpenGroupPolicy: Sendable {
   /// The result of an SSH login at the announced address with the announced host key.
   package enum Response: Sendable, Equatable {

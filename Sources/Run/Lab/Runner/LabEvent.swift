@@ -6,7 +6,7 @@ package enum LabEvent: Sendable {
   case began(host: String?, String)
   /// A line about the current step; the next one replaces it.
   case detail(String)
-  /// The lab runs, but not as its topology suggests.
+  /// The lab runs, but differs from its topology file.
   case warning(host: String, String)
   /// A step succeeded.
   case finished(host: String?, String, Duration)

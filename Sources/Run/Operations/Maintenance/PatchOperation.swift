@@ -58,7 +58,7 @@ package struct PatchOperation: Sendable {
     let record: PatchRecord = try session.state.read().patching ?? PatchRecord()
     switch record.phase {
     case .halted:
-      // The error reaches `status` on machines that have not pulled the record of the halt.
+      // Throw, so that `status` shows the halt even on machines with an outdated state.
       throw Failure(
         .state,
         "automatic patches have halted",
