@@ -37,6 +37,21 @@ extension BadFile {
       expected: ["c.yaml:8:3: error: spec.backup: is unknown here: use spec.etcd.snapshots"]
     ),
     Self(
+      "keys of k3s and kubespray",
+      edits: [
+        (
+          "  controlPlane:\n",
+          "  service-cidr: a\n  additional_sysctl: a\n  kube_proxy_remove: a\n  kubelet_config_extra_args: a\n  controlPlane:\n"
+        )
+      ],
+      expected: [
+        "c.yaml:8:3: error: spec.service-cidr: is unknown here: use spec.network.serviceCIDR",
+        "c.yaml:9:3: error: spec.additional_sysctl: is unknown here: use spec.hosts[].system.sysctls",
+        "c.yaml:10:3: error: spec.kube_proxy_remove: is unknown here: use spec.network.proxy",
+        "c.yaml:11:3: error: spec.kubelet_config_extra_args: is unknown here: use spec.hosts[].kubelet.config",
+      ]
+    ),
+    Self(
       "a type for its mapping",
       edits: [("  controlPlane:\n", "  addons: {dns: none}\n  controlPlane:\n")],
       expected: ["c.yaml:8:17: error: spec.addons.dns: must be a mapping: write {type: none}"]

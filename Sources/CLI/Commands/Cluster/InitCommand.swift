@@ -37,7 +37,7 @@ struct InitCommand: ConsoleCommand {
 
   @Option(
     help: ArgumentHelp(
-      "Print this example: \(SpecExample.names.joined(separator: ", ")) (default: the first).",
+      "Print this example: \(SpecExample.names.joined(separator: ", ")).",
       valueName: "name"
     )
   )

@@ -16,7 +16,9 @@ enum KeySynonyms {
     "hosts[].ssh.address": ["host", "hostname", "ip", "publicaddress", "ansiblehost"],
     "hosts[].labels": ["nodelabel", "nodelabels"],
     "hosts[].taints": ["nodetaint", "nodetaints", "notaints"],
-    "hosts[].kubelet.config": ["extraconfig", "kubeletconfig", "kubeletconfiguration"],
+    "hosts[].kubelet.config": [
+      "extraconfig", "kubeletconfig", "kubeletconfiguration", "kubeletconfigextraargs",
+    ],
     "hosts[].kubelet.flags": ["kubeletarg", "kubeletextraargs", "installflags"],
     "hosts[].system.files": ["machinefiles", "extravolumes"],
     "hosts[].system.files[].from": ["src", "source"],
@@ -24,12 +26,16 @@ enum KeySynonyms {
     "hosts[].system.files[].content": ["data"],
     "hosts[].system.files[].mode": ["perm", "permissions"],
     "hosts[].system.kernelModules": ["modules"],
-    "groups": ["workerprofiles", "nodegroups", "nodepools"],
+    "hosts[].system.sysctls": ["additionalsysctl"],
+    "groups": ["workerprofiles", "nodegroups", "nodepools", "groupvars", "worker"],
     "hostDefaults": ["defaults"],
     "kubernetes.version": ["kubernetesversion", "kubeversion"],
     "controlPlane.endpoint": ["controlplaneendpoint", "externaladdress", "apiendpoint"],
     "controlPlane.virtualIP": ["vip", "virtualips", "kubevipaddress"],
-    "controlPlane.extraSANs": ["sans", "certsans", "tlssan", "additionalapiservercertsans"],
+    "controlPlane.extraSANs": [
+      "sans", "certsans", "tlssan", "additionalapiservercertsans",
+      "supplementaryaddressesinsslkeys",
+    ],
     "controlPlane.oidc": ["openidconnect"],
     "controlPlane.apiServer.flags": ["kubeapiserverarg"],
     "controlPlane.controllerManager.flags": ["kubecontrollermanagerarg"],
@@ -38,11 +44,13 @@ enum KeySynonyms {
     "etcd.snapshots": ["backup", "backups", "etcdbackup", "etcdsnapshots"],
     "network": ["networking", "clusternetwork"],
     "network.podCIDR": ["podsubnet", "clustercidr", "kubepodssubnet", "clusterpodnets"],
-    "network.serviceCIDR": ["servicesubnet", "kubeserviceaddresses", "clustersvcnets"],
+    "network.serviceCIDR": [
+      "servicesubnet", "servicecidr", "kubeserviceaddresses", "clustersvcnets",
+    ],
     "network.dnsDomain": ["clusterdomain"],
     "network.nodePorts": ["servicenodeportrange", "nodeportrange"],
     "network.cni": ["cniconfig", "kubenetworkplugin"],
-    "network.proxy": ["kubeproxy", "disablekubeproxy"],
+    "network.proxy": ["kubeproxy", "disablekubeproxy", "kubeproxyremove"],
     "network.proxy.config": ["kubeproxyarg"],
     "charts": ["helm", "helmreleases", "extensions"],
     "charts[].chart": ["chartname"],
@@ -56,9 +64,10 @@ enum KeySynonyms {
 
   /// Returns the key in `known` that means the same as `key`.
   static func key(_ key: String, among known: [String]) -> String? {
-    if setsFlags(key), known.contains("flags") { return "flags" }
-    return paths(for: key).compactMap { $0.split(separator: ".").last.map(String.init) }
-      .first(where: known.contains)
+    let names: [String] = paths(for: key).compactMap {
+      $0.split(separator: ".").last.map(String.init)
+    }
+    return (names + (setsFlags(key) ? ["flags"] : [])).first(where: known.contains)
   }
 
   /// Returns the spec path that corresponds to `key`.
