@@ -191,7 +191,7 @@ import Foundation
     try await with("abc") { session in
       try await session.withAppliedSpec {}
       try scratch.write("2\n", to: "b/shared/version")
-      let text = await error { try await session.withAppliedSpec { Issue.record("it has run") } }
+      let text = await error { try await session.withAppliedSpec { throw CancellationError() } }
       #expect(text.contains("state pull"))
     }
   }
@@ -199,7 +199,7 @@ import Foundation
   @Test func `the service changes nothing after another spec was applied`() async throws {
     try await with("a") { session in
       try session.state.update { $0.agreedSpec = "another" }
-      let text = await error { try await session.withAppliedSpec { Issue.record("it has run") } }
+      let text = await error { try await session.withAppliedSpec { throw CancellationError() } }
       #expect(text.contains("another spec was applied"))
     }
   }
