@@ -47,7 +47,8 @@ import YAML
       deep += "a\(level): &a\(level) [*a\(level - 1)]\n"
     }
     #expect(
-      fault(wide)?.hasSuffix("expand to more than 1,000,000 keys and values (docs/limits.md)") == true
+      fault(wide)?.hasSuffix("expand to more than 1,000,000 keys and values (docs/limits.md)")
+        == true
     )
     #expect(fault(deep) == "a:100:12: error: is nested more than 100 levels deep (docs/limits.md)")
   }

@@ -69,7 +69,10 @@ import Values
           "authority", "is not signed by the cluster's certificate authority",
           { $0.authorityPath = "\(host.server.directory)/other-ca.crt" }
         ),
-        ("no authority", "certificate authority file is missing", { $0.authorityPath = "/nonexistent" }),
+        (
+          "no authority", "certificate authority file is missing",
+          { $0.authorityPath = "/nonexistent" }
+        ),
         ("no text", "has no certificate", { $0.authorityPath = empty }),
         ("alias", "not valid for", { $0.endpoint = "https://127.0.0.1:\(port)/" }),
         ("old", "certificate has expired", { $0.endpoint = "https://127.0.0.3:\(port)" }),

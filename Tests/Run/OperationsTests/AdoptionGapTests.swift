@@ -96,7 +96,9 @@ import Values
     let cluster = try Old.cluster()
     var spec = try cluster.spec()
     spec.hosts[1].runtime.engine = .crio
-    #expect(cluster.losses(spec).joined().hasPrefix("CRI-O on two will use Kubewright's pause image"))
+    #expect(
+      cluster.losses(spec).joined().hasPrefix("CRI-O on two will use Kubewright's pause image")
+    )
   }
 
   @Test func theTimerOfKubesprayIsNamed() throws {

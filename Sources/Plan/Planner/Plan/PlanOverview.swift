@@ -118,7 +118,10 @@ package enum PlanOverview {
       nouns.map { kind, noun in (ids.count { $0.kind == kind }, noun) } + [(objects, "API object")]
     let plurals: [String: String] = ["binary": "binaries"]
     let keys = "  + \(credentials) keys and certificates, generated on this machine"
-    return PlanText.wrapped("  + ", counts.filter { $0.0 > 0 }.map { $0.counting($1, plural: plurals[$1]) })
+    return PlanText.wrapped(
+      "  + ",
+      counts.filter { $0.0 > 0 }.map { $0.counting($1, plural: plurals[$1]) }
+    )
       + (credentials > 0 ? [keys] : [])
   }
 }
