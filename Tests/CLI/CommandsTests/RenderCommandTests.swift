@@ -53,7 +53,7 @@ import Foundation
       environment: ["XDG_CACHE_HOME": "\(place.path)/cache"]
     )
     try #require(outcome.code == 0, "\(outcome.errors)")
-    #expect(outcome.errors.contains("holds secrets") && outcome.errors.contains("are samples"))
+    #expect(outcome.errors.contains("holds secrets") && outcome.errors.contains("sample keys"))
     let kept = try FileManager.default.subpathsOfDirectory(atPath: "\(place.path)/.kubewright/one")
     #expect(Set(kept).isSubset(of: ["facts", "lock"]), "\(kept)")
     let keepalived = try place.text(of: "out/hosts/a/rootfs/etc/kubernetes/keepalived.conf")

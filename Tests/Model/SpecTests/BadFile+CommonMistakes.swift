@@ -46,9 +46,9 @@ extension BadFile {
       ],
       expected: [
         "c.yaml:8:3: error: spec.service-cidr: is unknown here: use spec.network.serviceCIDR",
-        "c.yaml:9:3: error: spec.additional_sysctl: is unknown here: use spec.hosts[].system.sysctls",
-        "c.yaml:10:3: error: spec.kube_proxy_remove: is unknown here: use spec.network.proxy",
-        "c.yaml:11:3: error: spec.kubelet_config_extra_args: is unknown here: use spec.hosts[].kubelet.config",
+        "c.yaml:9:3: error: spec['additional_sysctl']: is unknown here: use spec.hosts[].system.sysctls",
+        "c.yaml:10:3: error: spec['kube_proxy_remove']: is unknown here: use spec.network.proxy",
+        "c.yaml:11:3: error: spec['kubelet_config_extra_args']: is unknown here: use spec.hosts[].kubelet.config",
       ]
     ),
     Self(

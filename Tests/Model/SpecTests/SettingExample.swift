@@ -124,7 +124,7 @@ struct SettingExample: Sendable {
     Self(.etcd, "quota-backend-bytes", "8e9", .becomes("8000000000")),
     Self(.etcd, "quota-backend-bytes", "8Gi", .refused("without a unit")),
     Self(.etcd, "heartbeat-interval", "100ms", .refused("without a unit")),
-    Self(.etcd, "heartbeat-interval", "-1", .refused("from 0")),
+    Self(.etcd, "heartbeat-interval", "-1", .refused("non-negative")),
     Self(.etcd, "auto-compaction-retention", "8", .kept),
     Self(.etcd, "auto-compaction-retention", "30m", .kept),
     Self(.etcd, "enable-pprof", "yes", .becomes("true")),
