@@ -52,7 +52,7 @@ import Values
     let found = Self.faults(chains: [Self.input])
     #expect(found.count == 1)
     let text = try #require(found.first).description
-    #expect(text.contains("the nftables chain inet filter input blocks ports of the cluster"))
+    #expect(text.contains("the nftables chain inet filter input blocks the cluster's ports"))
     let lines = text.split(separator: "\n").filter { $0.contains("nft add rule") }
     #expect(
       lines.compactMap { $0.split(separator: "  #").first.map(String.init) } == [
