@@ -60,6 +60,50 @@ import Values
     #expect(output == "\(finding)\n2\n")
   }
 
+  /// Puts commands before the real ones that run `action` first, with the number of the call in `$n`.
+  private func intercepting(_ action: String) -> String {
+    """
+    mkdir /tmp/bin
+    cat >/tmp/bin/iptables <<'END'
+    #!/bin/sh
+    n=$(($(cat /tmp/calls) + 1))
+    echo $n >/tmp/calls
+    \(action)
+    exec "/usr/sbin/${0##*/}" "$@"
+    END
+    chmod +x /tmp/bin/iptables
+    ln -s iptables /tmp/bin/iptables-restore
+    start() { echo 0 >/tmp/calls; PATH=/tmp/bin:$PATH $script start; }
+    """
+  }
+
+  @Test func startSurvivesARewriteBeforeAnyOfItsCommands() async throws {
+    let rewrite = "printf '*filter\\nCOMMIT\\n' | /usr/sbin/iptables-restore"
+    let output = try await run(
+      """
+      \(intercepting("[ $n != $moment ] || \(rewrite)"))
+      export moment=0
+      until [ "$(cat /tmp/calls 2>/dev/null || echo 0)" -lt $moment ]; do
+        moment=$((moment + 1))
+        \(rewrite)
+        start || echo "failed after a rewrite before call $moment"
+      done
+      [ $moment -gt 10 ] && $script check && echo done
+      """
+    )
+    #expect(output == "done\n")
+  }
+
+  @Test func startFailsIfTheFilterRejectsEveryAttempt() async throws {
+    let output = try await run(
+      """
+      \(intercepting(#"case $* in *--noflush) echo rejected; exit 7 ;; esac"#))
+      start || echo "exit $?"
+      """
+    )
+    #expect(output == "rejected\nrejected\nrejected\nexit 7\n")
+  }
+
   @Test func leavesTheRulesOfKubernetesFirst() async throws {
     let output = try await run(
       "iptables -N KUBE-FIREWALL; iptables -I INPUT 1 -j KUBE-FIREWALL; $script check && echo ok"

@@ -21,6 +21,12 @@ enum SwitchFilter {
       + Shell.library(PackageResources.switch_filter_sh) + "\n"
   }
 
+  /// Returns `calls`, with one command that retries all calls up to the last change of the filter.
+  static func retrying(_ calls: [String]) -> [String] {
+    guard let last = calls.firstIndex(of: "start_order") else { return calls }
+    return ["with_retries " + calls[...last].joined(separator: " ")] + calls[(last + 1)...]
+  }
+
   /// A service that checks the rules every few seconds.
   ///
   /// While they are missing, the switch is cut off from the cluster. A timer would be too slow, or

@@ -47,7 +47,9 @@ struct NetworkScript {
       filtering.map { "check_\($0)" }
       + (Self.checksRoutes(context) ? ["check_routes"] : [])
     let parts = (PodRoutes.forwardsAll(context) ? ["policy"] : []) + filtering + ["routes"]
-    let started = (Self.repairsProxy(families[0]) ? ["proxy"] : []) + parts
+    let started: [String] = SwitchFilter.retrying(
+      ((Self.repairsProxy(families[0]) ? ["proxy"] : []) + parts).map { "start_\($0)" }
+    )
     let functions = families.map { Self.functions($0, isOnly: families.count == 1) }
     text = """
       #!/bin/sh
@@ -60,7 +62,7 @@ struct NetworkScript {
       \(functions.count == 1 ? functions[0] : Self.choice(functions))
       case ${1-} in
         start)
-      \(started.map { "    start_\($0)" }.joined(separator: "\n"))
+      \(started.map { "    \($0)" }.joined(separator: "\n"))
           ;;
         stop)
       \(staying)\(parts.reversed().map { "    stop_\($0)" }.joined(separator: "\n"))

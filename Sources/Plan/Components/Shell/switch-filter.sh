@@ -23,6 +23,20 @@ on_switch() (
   command "$program" $waiting -S "${rule%% *}" | sed 's/ -m [tu][cd]p / /' | grep -qxF -e "-A $rule"
 )
 
+# with_retries FUNCTION...: EOS may rewrite its filter between two commands, and the second one then finds no chain.
+# So after a failure, all functions run again.
+with_retries() {
+  for _ in 1 2 3; do
+    # In a condition, the subshell would ignore set -e.
+    set +e
+    (set -e; for step; do "$step"; done)
+    result=$?
+    set -e
+    [ "$result" != 0 ] || break
+  done
+  return "$result"
+}
+
 # is_first PARENT CHAIN: whether only rules of Kubernetes and Docker come before the jump.
 is_first() {
   $iptables -w -S "$1" | grep -v -e '^-P ' -e ' -j ACCEPT$' -e ' -j KUBE-' -e ' -j DOCKER' -e ' -j CNI-' -e ' -j FLANNEL-' \
