@@ -72,6 +72,14 @@ struct ClientEvidenceTests {
     #expect(turns == [.count, .discard, .count, .keep])
   }
 
+  /// After four restarts of its API server, a kubelet of 1.33 saw an eviction 100 s after the last one.
+  @Test(arguments: [(0, 300, 120), (61, 300, 59), (120, 300, 0), (3600, 300, 0), (10, 30, 20)])
+  func withoutACountDrainsWaitForTwoBackoffs(age: Int, timeout: Int, wait: Int) async {
+    let found = ["cp": ServiceStart(earliest: "1", latest: "1", age: .seconds(age))]
+    let pause = await ReconnectedServers().remainingPause(after: found, limit: .seconds(timeout))
+    #expect(pause == .seconds(wait))
+  }
+
   @Test func evidenceHoldsUntilTheNextStart() async {
     let followed = ReconnectedServers()
     let first = ["cp": ServiceStart(earliest: "1", latest: "1", age: .seconds(9))]

@@ -20,6 +20,15 @@ actor ReconnectedServers {
     let known = starts
     return found.filter { known[$0.key] != $0.value.earliest }.map { $0.value.age }.min()
   }
+
+  /// Returns how much longer a client may still pause, up to `limit` after the last restart.
+  func remainingPause(
+    after found: [String: ServiceStart],
+    limit: Duration = ClientReconnectDetector.longestPause
+  ) -> Duration {
+    guard let age = youngest(of: found) else { return .zero }
+    return max(min(limit, ClientReconnectDetector.longestPause) - age, .zero)
+  }
 }
 
 /// Waits until kubelets, kube-proxy and controllers have reconnected to restarted API servers.
@@ -48,22 +57,23 @@ struct ClientHealth {
     // server's clients, and clients that are still backing off.
     guard health.observedState.outage.isEmpty, !gauge.isEmpty else { return .unknown }
     let found = try await health.fleet.apiStarts(on: servers)
-    let age = await followed.youngest(of: found) ?? Self.backoff
-    guard found.count == servers.count, age >= Self.backoff else { return .unknown }
+    let pause: Duration = await followed.remainingPause(after: found)
+    guard found.count == servers.count, pause == .zero else { return .unknown }
     return try await WatchBaseline.settled { try await watches(of: servers) }
   }
 
   /// Waits for `ClientReconnectDetector`, or until the backoff of every client has ended.
   func awaitClients(of hosts: [String], baseline: WatchBaseline) async throws {
     let found = try await health.fleet.apiStarts(on: hosts)
-    let age = await followed.youngest(of: found) ?? Self.backoff
-    func rest(of limit: Duration) -> Duration { min(limit, healthCheck.timeout) - age }
     let what = Step.Condition.nodesFollow.rawValue
     guard case .counted(let previous) = baseline else {
-      let poll = Poll(until: what, timeout: rest(of: Self.backoff), healthCheck.events)
-      _ = try await poll.again("up to 60 s", after: rest(of: Self.backoff))
+      let pause: Duration = await followed.remainingPause(after: found, limit: healthCheck.timeout)
+      let poll = Poll(until: what, timeout: pause, healthCheck.events)
+      _ = try await poll.again("up to \(pause.components.seconds + 1) s", after: pause)
       return
     }
+    let age = await followed.youngest(of: found) ?? Self.backoff
+    func rest(of limit: Duration) -> Duration { min(limit, healthCheck.timeout) - age }
     let poll = Poll(until: what, timeout: Self.backoff * 3, healthCheck.events)
     var evidence = ClientReconnectDetector(baseline: previous)
     while true {

@@ -55,10 +55,14 @@ struct ClientReconnectDetector {
   /// Source: the backoff in reflector.go of client-go.
   static let backoff = Duration.seconds(60)
 
+  /// The longest time that a client needs to reconnect after an API server has started.
+  ///
+  /// A client backs off a second time if the new server rejects its watch as too old.
+  static let longestPause: Duration = backoff * 2
+
   /// How long drains wait for clients to reconnect, counted from the start of the API servers.
   ///
-  /// A client backs off a second time if the new server rejects its watch as too old, so the limit
-  /// doubles while a watch is missing.
+  /// It is `longestPause` while a watch is missing.
   private(set) var limit = Self.backoff
 
   private let baseline: OpenWatches
@@ -72,7 +76,7 @@ struct ClientReconnectDetector {
     var reason: String? = "an API server does not report its watches"
     if let watches { reason = watches.difference(from: baseline) }
     if let watches, watches != baseline {
-      limit = Self.backoff * (watches.isBelow(baseline) ? 2 : 1)
+      limit = watches.isBelow(baseline) ? Self.longestPause : Self.backoff
     }
     guard reason == nil else {
       first = [:]
