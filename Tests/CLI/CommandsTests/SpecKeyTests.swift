@@ -27,6 +27,7 @@ import Testing
     ("spec.etcd", "TYPE:     a mapping\n"),
     ("spec.hosts[0].roles", "VALUES:\n  `etcd`: Runs an etcd member.\n"),
     ("spec.hosts.profile", "refuse it. Run `kubewright reset --host` first."),
+    ("spec.network.cni.type", "applies it. As an exception, `plan` and `up` refuse this: Another"),
     ("spec.hostDefaults.kubelet", "Settings of the kubelet."),
     ("spec.groups.storage.kubelet", "Settings of the kubelet."),
     ("metadata.name", "the key is required"),

@@ -122,7 +122,8 @@ struct OutputHosts {
     for group in spec["groups"]?.entries ?? [] where !known.contains(group.key) {
       let message: String = """
         the file has no output for the group \(Excerpt.quoted(group.key)): with Terraform, apply \
-        first; if the group has no hosts, list the other outputs in spec.hostsFrom.output
+        first; if the group has no hosts, give it an output with an empty list, or list the other \
+        outputs in spec.hostsFrom.output
         """
       context.error(SpecPath(), at: start, message)
     }

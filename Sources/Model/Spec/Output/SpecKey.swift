@@ -54,7 +54,8 @@ extension SpecKey {
     case .deferred(let how, .every): "It takes effect later. \(how)"
     case .deferred(let how, _): "`kubewright up` applies it, with this exception: \(how)"
     case .refused(let wayOut): "`plan` and `up` refuse it. \(wayOut)"
-    case .limited(let edits, let otherwise): "\(sentence(of: otherwise)) Refused: \(edits)"
+    case .limited(let edits, let otherwise):
+      "\(sentence(of: otherwise)) As an exception, `plan` and `up` refuse this: \(edits)"
     case .ofKeys: ""
     }
   }

@@ -32,8 +32,8 @@ enum PortRules {
   }
 
   private static let nodePorts = SpecRule(
-    "Before Kubernetes 1.14, the node ports contain neither the API servers' port nor one of those. "
-      + "Later, Kubewright never assigns them to services."
+    "Before Kubernetes 1.14, the node ports do not include the port of the API servers or of these "
+      + "other services. From 1.14 on, Kubewright reserves those ports, so that no Service gets them."
   ) { spec, context in
     guard context.isSound(nodePortsPath) else { return }
     let range = spec.network.nodePorts
