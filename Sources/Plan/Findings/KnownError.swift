@@ -58,7 +58,7 @@ struct KnownError {
         + "| grep -qF $(head -c 64 $file) || rm $file; done; systemctl start kubelet`"
     ),
     Self(
-      texts: ["resolv.conf: no such file"],
+      texts: ["/etc/resolv.conf: no such file"],
       remedy: "pods need the host's resolv.conf: start the service that writes the file; if there "
         + "is none, run `touch /etc/resolv.conf` on the host, and add your name servers"
     ),

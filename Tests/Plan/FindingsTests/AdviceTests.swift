@@ -67,6 +67,20 @@ struct AdviceTests {
     )
   }
 
+  /// `up` points the kubelet to /etc/resolv.conf if systemd-resolved's file is missing.
+  @Test(arguments: [
+    ("/etc/resolv.conf", "`touch /etc/resolv.conf`"),
+    ("/run/systemd/resolve/resolv.conf", "`kubewright up`"),
+  ])
+  func theFirstRemedyFitsTheMissingResolverFile(path: String, command: String) {
+    var fixture = ClusterFixture()
+    let message = "Failed to create pod sandbox: open \(path): no such file or directory"
+    fixture["b"].node?.stuckPods = [
+      StuckPod([:], reason: "FailedCreatePodSandBox", message: message)
+    ]
+    #expect(fixture.findings.first?.remedies.first?.contains(command) == true)
+  }
+
   @Test(.needsLinux) func theEndOfAnAllowListBlocksNothing() async throws {
     let rules = """
       *filter
