@@ -52,6 +52,18 @@ extension BadFile {
       ]
     ),
     Self(
+      "keys that turn a component on or off in Talos and Helm charts",
+      edits: [
+        ("      mode: iptables\n", "      disabled: true\n    cni: {enable: false}\n"),
+        ("  hosts:\n", "  addons: {dns: {enabled: false}}\n  hosts:\n"),
+      ],
+      expected: [
+        "c.yaml:16:7: error: spec.network.proxy.disabled: is unknown: remove it; to turn the component off, write {mode: none}",
+        "c.yaml:17:11: error: spec.network.cni.enable: is unknown: remove it; to turn the component off, write {type: none}",
+        "c.yaml:18:18: error: spec.addons.dns.enabled: is unknown: remove it; to turn the component off, write {type: none}",
+      ]
+    ),
+    Self(
       "a type for its mapping",
       edits: [("  controlPlane:\n", "  addons: {dns: none}\n  controlPlane:\n")],
       expected: ["c.yaml:8:17: error: spec.addons.dns: must be a mapping: write {type: none}"]

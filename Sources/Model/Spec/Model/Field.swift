@@ -172,6 +172,14 @@ struct Field<Root: Sendable>: Sendable {
     )
   }
 
+  /// Returns the YAML mapping that sets this key to `word`; nil if `word` is not one of its choices.
+  fileprivate func mapping(choosing word: String, in root: Root) -> String? {
+    guard case .choice(let choices) = shape(root).shape,
+      choices.contains(where: { $0.word == word })
+    else { return nil }
+    return "{\(key): \(word)}"
+  }
+
   static func write(_ fields: [Self], _ root: Root) -> JSONValue {
     .ordered(
       fields.compactMap { field in
@@ -192,16 +200,20 @@ extension DecodingContext {
     if let text = node.text, let key = KeySynonyms.gluedKey(text, among: fields.map(\.key)) {
       return reject(path, at: node.position, "put a space after the colon of '\(key):'")
     }
-    if let word = node.text, let first = fields.first,
-      case .choice(let choices) = first.shape(root).shape,
-      choices.contains(where: { $0.word == word })
-    {
-      return reject(path, at: node.position, "must be a mapping: write {\(first.key): \(word)}")
+    if let word = node.text, let mapping = fields.first?.mapping(choosing: word, in: root) {
+      return reject(path, at: node.position, "must be a mapping: write \(mapping)")
     }
     guard let entries = entries(of: node, path) else { return }
     var missing = Set(fields.filter(\.isRequired).map(\.key))
     for entry in entries {
       guard let field = fields.first(where: { $0.key == entry.key }) else {
+        if KeySynonyms.turnsOnOrOff(entry.key),
+          let mapping = fields.first?.mapping(choosing: "none", in: root)
+        {
+          let message = "is unknown: remove it; to turn the component off, write \(mapping)"
+          error(path[entry.key], at: entry.keyPosition, message)
+          continue
+        }
         // Do not also report a misspelled key as missing.
         if let meant = unknown(entry, path, among: fields.map(\.key)),
           missing.remove(meant) != nil || !isWritten(path[meant])

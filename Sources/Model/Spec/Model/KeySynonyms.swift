@@ -91,6 +91,11 @@ enum KeySynonyms {
     }
   }
 
+  /// Whether other tools use the key to turn a component on or off, such as `proxy.disabled`.
+  static func turnsOnOrOff(_ key: String) -> Bool {
+    ["enable", "enabled", "disable", "disabled"].contains(key)
+  }
+
   /// Whether the key passes flags to a component: `extraArgs`, `kubelet-arg`.
   private static func setsFlags(_ key: String) -> Bool {
     ["arg", "args", "flags"].contains(where: key.lowercased().hasSuffix)
