@@ -75,7 +75,7 @@ import Values
     defer { scratch.remove() }
     let unit = "#!/bin/sh\necho SubState=running; echo MainPID=\(process)\n"
     try scratch.write(unit, to: "systemctl", mode: 0o755)
-    for binary in [client, "cat", "grep", "sort", "tr"] {
+    for binary in [client, "cat", "grep", "sort", "timeout", "tr"] {
       let path = try Command.path(of: binary == "wget" ? "busybox" : binary)
       try await Command.run("ln", "-s", path, "\(scratch.path)/\(binary)")
     }

@@ -91,6 +91,8 @@ package enum Feature: String, Sendable, CaseIterable {
   case conntrackBinary = "conntrackProgram"
   /// kube-proxy's nftables mode works without a feature gate.
   case nftablesProxy
+  /// kube-proxy retries its first sync if that sync fails.
+  case proxyRetriesFirstSync
   /// The kubelet logs in to ECR by itself.
   case kubeletECRCredentials
   /// Kubernetes includes the cloud provider for AWS.

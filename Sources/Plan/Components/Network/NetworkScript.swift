@@ -43,12 +43,14 @@ struct NetworkScript {
       : "    [ \"$(systemctl is-system-running 2>/dev/null)\" != stopping ] || exit 0\n"
     let staying: String = PodRoutes.guardsPods(context) ? exitAtShutdown : ""
     let guarding = KubeRouter.runs(context) ? "  guard) guard ;;\n" : ""
+    // The script starts and checks this part, but has nothing to stop.
+    let firstSync: [String] = Self.retriesFirstSync(context) ? ["first_sync"] : []
     let checked =
-      filtering.map { "check_\($0)" }
+      (filtering + firstSync).map { "check_\($0)" }
       + (Self.checksRoutes(context) ? ["check_routes"] : [])
     let parts = (PodRoutes.forwardsAll(context) ? ["policy"] : []) + filtering + ["routes"]
     let started: [String] = SwitchFilter.retrying(
-      ((Self.repairsProxy(families[0]) ? ["proxy"] : []) + parts).map { "start_\($0)" }
+      ((Self.repairsProxy(families[0]) ? ["proxy"] : []) + firstSync + parts).map { "start_\($0)" }
     )
     let functions = families.map { Self.functions($0, isOnly: families.count == 1) }
     text = """
@@ -119,6 +121,7 @@ struct NetworkScript {
       ([binaries(context) + "\n" + routes(context, isOnly: isOnly)]
       + filtering
       + (repairsProxy(context) ? [Shell.library(PackageResources.mend_proxy_sh) + "\n"] : [])
+      + (retriesFirstSync(context) ? [firstSyncFunctions] : [])
       + (context.needsNodeList ? [nodeFunctions(context)] : [])
       + (PodRoutes.forwardsAll(context) ? [policyFunctions + record] : []))
       .joined(separator: "\n")
@@ -137,6 +140,14 @@ struct NetworkScript {
   private static func repairsProxy(_ context: HostContext) -> Bool {
     KubeProxy.runs(context) && !filters(context).isEmpty
   }
+
+  /// Whether the script must restart a kube-proxy whose first sync has failed.
+  private static func retriesFirstSync(_ context: HostContext) -> Bool {
+    KubeProxy.runs(context) && !Catalog.standard.has(.proxyRetriesFirstSync, at: context.minor)
+  }
+
+  private static let firstSyncFunctions: String =
+    "\(KubeProxy.metricsFunction)\n\n\(Shell.library(PackageResources.proxy_first_sync_sh))\n"
 
   /// Returns a `case` that reruns the script for each IP family, whose functions share their names.
   private static func choice(_ functions: [String]) -> String {

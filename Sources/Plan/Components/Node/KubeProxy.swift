@@ -10,6 +10,9 @@ import Values
 package enum KubeProxy: Component {
   package static let name = "kube-proxy"
 
+  /// The shell function `proxy_metrics`.
+  package static let metricsFunction: String = Shell.library(PackageResources.proxy_metrics_sh)
+
   /// Whether Kubewright runs kube-proxy on the host; EKS runs it as a DaemonSet.
   static func runs(_ context: HostContext) -> Bool {
     context.isWorker && context.eks == nil && context.cluster.network.proxyMode != .none

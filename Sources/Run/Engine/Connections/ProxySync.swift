@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import Spec
 import Values
 
@@ -18,7 +19,11 @@ package enum ProxySync: Sendable, Equatable {
 
   /// Returns the script that asks kube-proxy for its metrics.
   static func script(port: Int = 10249) -> String {
-    Shell.library(PackageResources.proxy_sync_sh) + "\nproxy_sync \(port)\n"
+    [
+      KubeProxy.metricsFunction, Shell.library(PackageResources.proxy_sync_sh),
+      "proxy_sync \(port)\n",
+    ]
+    .joined(separator: "\n")
   }
 
   /// Parses the script's output, for a cluster with this network.
