@@ -18,11 +18,13 @@ import Values
       + "kubeproxy_sync_proxy_rules_last_timestamp_seconds{ip_family=\"\(family)\"} 1.79e+09\n"
   }
 
+  private static func started(_ time: Double) -> String { "process_start_time_seconds \(time)\n" }
+
   @Test(
     arguments: [
       (34, count("IPv4") + synced("IPv6"), true), (34, count("IPv4", 2), true),
       (34, synced("IPv4") + count("IPv6"), false), (34, count("IPv4", 0), false), (34, "", false),
-      (33, count("IPv4"), false),
+      (33, count("IPv4"), false), (34, count("IPv4") + started(2_000_000_000 - 10), false),
     ] as [(Int, String, Bool)]
   )
   func restartsOnlyAfterAFailedFirstSync(minor: Int, metrics: String, restarts: Bool) async throws {
@@ -32,11 +34,13 @@ import Values
     let script = try fixture.resources("gamma").text(PodRoutes.scriptPath)
     try sandbox.write(script, to: "/network", mode: 0o755)
     try sandbox.write("#!/bin/sh\ncat /metrics\n", to: "/stub/curl", mode: 0o755)
-    try sandbox.write(metrics, to: "/answer")
+    try sandbox.write("#!/bin/sh\necho 2000000000\n", to: "/stub/date", mode: 0o755)
+    try sandbox.write(Self.started(1.9e9) + metrics, to: "/metrics")
     let result = try await sandbox.run(
       """
       set -e
       mkdir /etc/alternatives
+      ln -s /usr/bin/busybox /etc/alternatives/awk
       for name in iptables iptables-save iptables-restore; do
         ln -s /usr/sbin/xtables-nft-multi /etc/alternatives/$name
       done
@@ -44,12 +48,12 @@ import Values
       ip addr add 10.0.0.13/32 dev lo
       /network start
       : >/stub/active/kube-proxy.service
-      mv /answer /metrics
+      /network check
       /network mend
 
       """
     )
-    let message = "kube-proxy failed to write its rules: see journalctl -u kube-proxy\n"
+    let message = "restarting kube-proxy, because it has failed to write its rules\n"
     #expect(result.exitCode == 0, "\(result.error)")
     #expect(result.output == (restarts ? message : ""))
     #expect(sandbox.unitCalls() == (restarts ? ["try-restart kube-proxy.service"] : []))

@@ -183,7 +183,15 @@ struct RuleTests {
     Case("node-missing b") { $0["b"].node = nil },
     Case("node-not-ready b") { $0["b"].node?.isReady = false },
     Case("network-rules-missing b", b: "network FORWARD lacks a rule"),
-    Case("proxy-unsynced b") { $0["b"].lacksServiceRules = true },
+    Case("proxy-unsynced b") { $0["b"].serviceRules = .pending },
+    Case("service-starting b?") {
+      $0.say("b", "young kube-proxy.service")
+      $0["b"].serviceRules = .pending
+    },
+    Case("proxy-unsynced b") {
+      $0.say("b", "young kube-proxy.service")
+      $0["b"].serviceRules = .failed
+    },
     Case("kubelet-unreachable b") { $0["b"].node?.proxyError = Failure(.deadline, "timeout") },
     Case("sandbox-fails b") { for name in ["a", "b"] { $0.stick(name, ["hostUsers": false]) } },
     Case("sandbox-fails b?") { $0.stick("shop", ["setHostnameAsFQDN": true]) },

@@ -11,6 +11,8 @@ import Values
 @Suite(.needsLinux, .needsPackages) struct ProxySyncTests {
   private static let time = "kubeproxy_sync_proxy_rules_last_timestamp_seconds"
   private static let count = "kubeproxy_sync_proxy_rules_latency_microseconds_count"
+  private static let attempts =
+    "kubeproxy_sync_proxy_rules_duration_seconds_count{ip_family=\"IPv4\"}"
   private static let ipv4 = "\(time){ip_family=\"IPv4\"} 1.7e+09"
   private static let ipv6 = "\(time){ip_family=\"IPv6\"} 1.7e+09"
 
@@ -20,7 +22,8 @@ import Values
       ("answered\n\(count) 1", .pending), ("answered\n\(count) 2", .synced),
       ("answered\n\(time) 0\n\(count) 2", .pending), ("answered\n\(time) 1.7e+09", .synced),
       ("answered\n\(ipv6)", .pending), ("answered\n\(ipv4)", .synced),
-      ("answered\n\(time) NaN", .pending),
+      ("answered\n\(time) NaN", .pending), ("answered\n\(attempts) 0", .pending),
+      ("answered\n\(attempts) 1\n\(ipv6)", .failed), ("answered\n\(attempts) 1\n\(ipv4)", .synced),
     ] as [(String, ProxySync)]
   )
   func metricsTellWhetherRulesAreWritten(_ answer: String, _ state: ProxySync) {
@@ -63,6 +66,7 @@ import Values
       ("curl", 7, ipv4, .synced), ("bash", 7, ipv4, .synced), ("wget", 7, ipv4, .synced),
       ("curl", 7, "", .silent), ("bash", 7, "", .silent), ("wget", 7, "", .silent),
       ("bash", 7, "\(time) 0", .pending), ("true", 7, ipv4, .unknown), ("curl", 0, "", .unknown),
+      ("curl", 7, "\(attempts) 1", .failed),
     ] as [(String, Int, String, ProxySync)]
   )
   func hostsAskWithWhatTheyHave(

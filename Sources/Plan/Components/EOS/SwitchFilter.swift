@@ -31,14 +31,15 @@ enum SwitchFilter {
   ///
   /// While they are missing, the switch is cut off from the cluster. A timer would be too slow, or
   /// fill the log, which is in memory.
-  static var watcher: [Resource] {
+  static func watcher(_ context: HostContext) -> [Resource] {
     let reason = "Restores routes and filter rules after EOS has rewritten its own."
     let path = "/usr/local/libexec/kubewright-network-watch"
     let unit = UnitFile(
       name: "kubewright-routes-watch.service",
       description: "Missing routes and filter rules of the pod network",
       after: [PodRoutes.unit],
-      command: [path, Layout.networkScript],
+      command: [path, Layout.networkScript]
+        + (ProxyRetry.applies(context) ? [ProxyRetry.verb] : []),
       service: UnitFile.alwaysRestarted
     )
     let text = String(decoding: PackageResources.network_watch_sh, as: UTF8.self)

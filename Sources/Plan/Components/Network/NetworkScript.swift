@@ -43,14 +43,12 @@ struct NetworkScript {
       : "    [ \"$(systemctl is-system-running 2>/dev/null)\" != stopping ] || exit 0\n"
     let staying: String = PodRoutes.guardsPods(context) ? exitAtShutdown : ""
     let guarding = KubeRouter.runs(context) ? "  guard) guard ;;\n" : ""
-    // The script starts and checks this part, but has nothing to stop.
-    let firstSync: [String] = Self.retriesFirstSync(context) ? ["first_sync"] : []
     let checked =
-      (filtering + firstSync).map { "check_\($0)" }
+      filtering.map { "check_\($0)" }
       + (Self.checksRoutes(context) ? ["check_routes"] : [])
     let parts = (PodRoutes.forwardsAll(context) ? ["policy"] : []) + filtering + ["routes"]
     let started: [String] = SwitchFilter.retrying(
-      ((Self.repairsProxy(families[0]) ? ["proxy"] : []) + firstSync + parts).map { "start_\($0)" }
+      ((Self.repairsProxy(families[0]) ? ["proxy"] : []) + parts).map { "start_\($0)" }
     )
     let functions = families.map { Self.functions($0, isOnly: families.count == 1) }
     text = """
@@ -61,6 +59,7 @@ struct NetworkScript {
       \(checked.isEmpty ? "" : "#   check  says what of them is in force no longer\n#   mend   starts again if something is not\n")\
       set -eu
 
+      \(ProxyRetry.functions(context))\
       \(functions.count == 1 ? functions[0] : Self.choice(functions))
       case ${1-} in
         start)
@@ -72,6 +71,7 @@ struct NetworkScript {
       \(checked.isEmpty ? "" : "  check)\n    \(checked.joined(separator: " && "))\n    ;;\n"
         + Self.repairScript(context))\
       \(guarding)\
+      \(ProxyRetry.scriptCase(context))\
         *)
           echo "usage: $0 start|stop\(checked.isEmpty ? "" : "|check|mend")" >&2
           exit 64
@@ -84,7 +84,8 @@ struct NetworkScript {
   /// Returns the script's `mend` case, which the timer runs, and which also admits new tunnel
   /// peers.
   private static func repairScript(_ context: HostContext) -> String {
-    let repair: String = "  mend) \"$0\" check || exec \"$0\" start"
+    let retry: String = ProxyRetry.applies(context) ? "\"$0\" \(ProxyRetry.verb); " : ""
+    let repair: String = "  mend) \(retry)\"$0\" check || exec \"$0\" start"
     // The peers of `vxlan` come from the list of nodes.
     guard !PodTunnels.applies(context),
       context.portsToOpen.contains(where: { $0.clients == .tunnelEnds })
@@ -121,7 +122,6 @@ struct NetworkScript {
       ([binaries(context) + "\n" + routes(context, isOnly: isOnly)]
       + filtering
       + (repairsProxy(context) ? [Shell.library(PackageResources.mend_proxy_sh) + "\n"] : [])
-      + (retriesFirstSync(context) ? [firstSyncFunctions] : [])
       + (context.needsNodeList ? [nodeFunctions(context)] : [])
       + (PodRoutes.forwardsAll(context) ? [policyFunctions + record] : []))
       .joined(separator: "\n")
@@ -140,14 +140,6 @@ struct NetworkScript {
   private static func repairsProxy(_ context: HostContext) -> Bool {
     KubeProxy.runs(context) && !filters(context).isEmpty
   }
-
-  /// Whether the script must restart a kube-proxy whose first sync has failed.
-  private static func retriesFirstSync(_ context: HostContext) -> Bool {
-    KubeProxy.runs(context) && !Catalog.standard.has(.proxyRetriesFirstSync, at: context.minor)
-  }
-
-  private static let firstSyncFunctions: String =
-    "\(KubeProxy.metricsFunction)\n\n\(Shell.library(PackageResources.proxy_first_sync_sh))\n"
 
   /// Returns a `case` that reruns the script for each IP family, whose functions share their names.
   private static func choice(_ functions: [String]) -> String {

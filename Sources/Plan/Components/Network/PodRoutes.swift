@@ -51,7 +51,7 @@ package enum PodRoutes: Component {
   /// flush all rules when they reload.
   private static func watch(_ context: HostContext) -> [Resource] {
     guard NetworkScript.checks(context) else { return [] }
-    guard !context.isEOS else { return SwitchFilter.watcher }
+    guard !context.isEOS else { return SwitchFilter.watcher(context) }
     return TimerUnit(
       service: UnitFile(
         name: "kubewright-routes-watch.service",

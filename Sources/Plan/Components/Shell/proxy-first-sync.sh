@@ -1,22 +1,20 @@
-# shellcheck shell=sh disable=SC2154 # other files set these variables
+# shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
 # Restarts kube-proxy if its first sync has failed, for example because another program rewrote
 # iptables meanwhile. kube-proxy logs a retry, but waits for the next change of a Service instead.
 
-# check_first_sync: fails if kube-proxy has finished a sync, but none has succeeded. A kube-proxy
-# that waits for the API server or is still writing its rules passes.
-check_first_sync() {
-  case $iptables in ip6tables) label='{ip_family="IPv6"}' ;; *) label='{ip_family="IPv4"}' ;; esac
-  syncs=$(proxy_metrics 10249 2 2>/dev/null | sed -n "s/^kubeproxy_sync_proxy_rules_\([a-z_]*\)$label [1-9].*/\1/p")
-  case $syncs in
-    *last_timestamp_seconds*) ;;
-    *duration_seconds_count*)
-      echo "kube-proxy failed to write its rules: see journalctl -u kube-proxy"
-      return 1
-      ;;
-  esac
-}
-
-start_first_sync() {
-  check_first_sync >/dev/null || systemctl --no-block try-restart kube-proxy.service || :
+# retry_first_sync FAMILY...: restarts a kube-proxy that has finished a sync, but never with success.
+# The minimum age limits the restarts if the failure is permanent.
+retry_first_sync() {
+  proxy_metrics 10249 2 2>/dev/null | awk -v now="$(date +%s)" -v families="$*" '
+    function metric(name, family) { return value["kubeproxy_sync_proxy_rules_" name "{ip_family=\"" family "\"}"] }
+    { value[$1] = $2 + 0 }
+    END {
+      if (now - value["process_start_time_seconds"] < 30) exit 1
+      for (i = split(families, list, " "); i > 0; i--)
+        if (metric("duration_seconds_count", list[i]) && !metric("last_timestamp_seconds", list[i])) exit 0
+      exit 1
+    }' || return 0
+  echo "restarting kube-proxy, because it has failed to write its rules"
+  systemctl --no-block try-restart kube-proxy.service || :
 }

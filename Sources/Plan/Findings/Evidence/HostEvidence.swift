@@ -6,14 +6,22 @@ package import Values
 
 /// The evidence collected about one host.
 package struct HostEvidence: Sendable {
+  /// Whether kube-proxy has written its rules since it started.
+  package enum ServiceRules: Sendable {
+    /// Also if the host has no kube-proxy, or cannot query it.
+    case written
+    case pending
+    /// Every attempt has failed.
+    case failed
+  }
+
   package let spec: HostSpec
   package var answer = Response<HostSample>.unasked
   package var member = Response<MemberEvidence>.unasked
   /// Has a value if the host's API server is ready.
   package var server = Response<Void>.unasked
   package var node: NodeEvidence?
-  /// Whether its kube-proxy has written no rules since it started.
-  package var lacksServiceRules = false
+  package var serviceRules: ServiceRules = .written
   /// Whether its kubelet has renewed its lease since the SSH login failed.
   package var renewsLease: Bool = false
   /// Describes the other etcd cluster that the host's data belongs to.

@@ -12,6 +12,8 @@ package enum ProxySync: Sendable, Equatable {
   case synced
   /// kube-proxy answers, but has not written its rules yet.
   case pending
+  /// kube-proxy has tried to write its rules, but never with success.
+  case failed
   /// kube-proxy does not answer on its metrics port.
   case silent
   /// The host has no tool to query kube-proxy.
@@ -37,18 +39,20 @@ package enum ProxySync: Sendable, Equatable {
       lines.first { $0.count == 2 && $0[0] == "kubeproxy_sync_proxy_rules_\(name)" }
         .flatMap { Double($0[1]) }
     }
-    let isSynced = network.byFamily.allSatisfy { family in
+    let states: [Self] = network.byFamily.map { family in
       // Newer releases report a timestamp for each IP family, and none before the first successful
       // sync.
       let label = "{ip_family=\"\(family.isIPv6 ? "IPv6" : "IPv4")\"}"
       if let time = value("last_timestamp_seconds" + label) ?? value("last_timestamp_seconds") {
-        return time > 0
+        return time > 0 ? .synced : .pending
       }
+      if let attempts = value("duration_seconds_count" + label), attempts > 0 { return .failed }
       // The oldest releases only count sync attempts. Require two, because the first attempt gives
       // up while Services or Endpoints are still missing.
-      return (value("latency_microseconds_count") ?? 0) >= 2
+      return (value("latency_microseconds_count") ?? 0) >= 2 ? .synced : .pending
     }
+    let worst: Self = [.failed, .pending].first(where: states.contains) ?? .synced
     // The userspace mode has no such metrics.
-    self = isSynced || network.proxyMode == .userspace ? .synced : .pending
+    self = network.proxyMode == .userspace ? .synced : worst
   }
 }

@@ -138,7 +138,11 @@ package struct EvidenceReader: Sendable {
       let sync = try await Response(within: limit) {
         try await member.access.proxySync(in: cluster.network)
       }
-      host.lacksServiceRules = sync.value == .pending || sync.value == .silent
+      switch sync.value {
+      case .pending, .silent: host.serviceRules = .pending
+      case .failed: host.serviceRules = .failed
+      case .synced, .unknown, nil: break
+      }
     }
     if host.runs("etcd") == true {
       let quota = Etcd.sizeLimit(of: cluster, on: facts[spec.name]?.architecture ?? .amd64)

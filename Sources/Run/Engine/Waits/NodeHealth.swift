@@ -122,6 +122,7 @@ struct NodeHealth {
         case .success(.synced), nil: continue
         case .success(.unknown): unknown.append(host)
         case .success(.pending): problems["it has not synced yet", default: []].append(host)
+        case .success(.failed): problems["its sync has failed", default: []].append(host)
         case .success(.silent): problems["it does not answer yet", default: []].append(host)
         case .failure(let failure): problems[failure.what, default: []].append(host)
         }

@@ -39,7 +39,7 @@ enum ServiceStarting: HostRule {
   {
     switch binary {
     case "kube-apiserver": host.server.error != nil
-    case "kube-proxy": host.lacksServiceRules
+    case "kube-proxy": host.serviceRules == .pending
     case "kubelet": evidence.api.value != nil && host.node?.isReady != true
     default:
       LeaderMissing.findings(in: evidence).contains { $0.subject == .leader(binary: binary) }

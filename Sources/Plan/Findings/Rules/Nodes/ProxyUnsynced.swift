@@ -9,7 +9,7 @@ enum ProxyUnsynced: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    guard host.lacksServiceRules, evidence.api.value != nil else { return [] }
+    guard host.serviceRules != .written, evidence.api.value != nil else { return [] }
     return [
       Finding(
         .broken,
