@@ -18,13 +18,21 @@ import Values
       + "kubeproxy_sync_proxy_rules_last_timestamp_seconds{ip_family=\"\(family)\"} 1.79e+09\n"
   }
 
-  private static func started(_ time: Double) -> String { "process_start_time_seconds \(time)\n" }
+  /// kube-proxy sorts its metrics by name, so this line follows the others.
+  private static func started(secondsAgo: Double = 60) -> String {
+    "process_start_time_seconds \(2e9 - secondsAgo)\n"
+  }
 
   @Test(
     arguments: [
-      (34, count("IPv4") + synced("IPv6"), true), (34, count("IPv4", 2), true),
-      (34, synced("IPv4") + count("IPv6"), false), (34, count("IPv4", 0), false), (34, "", false),
-      (33, count("IPv4"), false), (34, count("IPv4") + started(2_000_000_000 - 10), false),
+      (34, count("IPv4") + synced("IPv6") + started(), true),
+      (34, count("IPv4", 2) + started(), true),
+      (34, synced("IPv4") + count("IPv6") + started(), false),
+      (34, count("IPv4", 0) + started(), false),
+      (33, count("IPv4") + started(), false),
+      (34, count("IPv4") + started(secondsAgo: 10), false),
+      // No answer, and an answer that the timeout has cut off.
+      (34, "", false), (34, count("IPv4"), false),
     ] as [(Int, String, Bool)]
   )
   func restartsOnlyAfterAFailedFirstSync(minor: Int, metrics: String, restarts: Bool) async throws {
@@ -35,7 +43,7 @@ import Values
     try sandbox.write(script, to: "/network", mode: 0o755)
     try sandbox.write("#!/bin/sh\ncat /metrics\n", to: "/stub/curl", mode: 0o755)
     try sandbox.write("#!/bin/sh\necho 2000000000\n", to: "/stub/date", mode: 0o755)
-    try sandbox.write(Self.started(1.9e9) + metrics, to: "/metrics")
+    try sandbox.write(metrics, to: "/metrics")
     let result = try await sandbox.run(
       """
       set -e

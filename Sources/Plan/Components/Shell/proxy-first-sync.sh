@@ -10,7 +10,9 @@ retry_first_sync() {
     function metric(name, family) { return value["kubeproxy_sync_proxy_rules_" name "{ip_family=\"" family "\"}"] }
     { value[$1] = $2 + 0 }
     END {
-      if (now - value["process_start_time_seconds"] < 30) exit 1
+      # The start time follows the metrics of syncs, so an answer without it was cut off.
+      started = value["process_start_time_seconds"]
+      if (!started || now - started < 30) exit 1
       for (i = split(families, list, " "); i > 0; i--)
         if (metric("duration_seconds_count", list[i]) && !metric("last_timestamp_seconds", list[i])) exit 0
       exit 1
