@@ -42,18 +42,24 @@ ask_steadily() {
   done
 }
 
-# ask_service HOST NAME [NAMESPACE] asks a web server twice a second, from a node, where its service's address works.
-ask_service() {
-  address=$(api GET "/api/v1/namespaces/${3:-default}/services/$2" | jq -r .spec.clusterIP)
-  exec "$kubewright" lab exec -f "$topology" "$1" -- sh -c 'while :; do
-    if curl -sS --fail --max-time 3 -o /dev/null "http://$0/"; then echo ok; else echo "failed $(date +%T)"; fi
-    sleep 0.5
-  done' "$address"
+# service_address NAME [NAMESPACE]
+service_address() { api GET "/api/v1/namespaces/${2:-default}/services/$1" | jq -r .spec.clusterIP; }
+
+# start_client FILE NODE ADDRESS [PAUSE] keeps asking a service from a node, in the background ($!), and records the
+# answers in FILE. The record begins after the first answer: pods can be ready before the node has rules for their
+# service, and a connection from that interval is refused or hangs.
+start_client() {
+  check "$2 reaches the service" within 30 on "$2" curl -sS --fail --max-time 3 -o /dev/null "http://$3/"
+  # shellcheck disable=SC2016 # the host expands it
+  "$kubewright" lab exec -f "$topology" "$2" -- sh -c 'while :; do
+    if why=$(curl -sS --fail --max-time 3 -o /dev/null "http://$0/" 2>&1); then echo ok; else echo "failed $(date +%T): $why"; fi
+    sleep "$1"
+  done' "$3" "${4:-0.5}" >"$1" &
 }
 
-# never_failed FILE [COUNT]: the file has more than COUNT answers, and all are good.
+# never_failed FILE [COUNT]: the file has more than COUNT answers, and all are good. It prints them in order.
 never_failed() {
-  sort "$1" | uniq -c
+  uniq -c "$1"
   [ "$(wc -l <"$1")" -gt "${2:-100}" ] && finds_nothing grep -q failed "$1"
 }
 
