@@ -182,8 +182,8 @@ import Values
       "the work moves to new workers",
       "applied",
       three + [
-        .roles("d", [.worker]), .roles("e", [.worker]), .roles("b", [.etcd]), .roles("c", [.etcd]),
-        .up,
+        .roles("d", [.worker]), .roles("e", [.worker]), .roles("b", [.etcd, .controlPlane]),
+        .roles("c", [.etcd, .controlPlane]), .up, .roles("b", [.etcd]), .roles("c", [.etcd]), .up,
       ]
     ),
     Story(

@@ -83,12 +83,17 @@ struct ServerMoveTests {
     #expect(observedState.portMoveFaults.map(\.what) == (refuses ? [expected] : []))
   }
 
-  @Test(arguments: [
-    ("a", "b", true, true), ("a", "c", true, false), ("a", "b", false, false),
-    ("ac", "b", true, false),
-  ])
-  func aDrainNeedsTheOwnServer(after: String, drained: String, listens: Bool, refuses: Bool) {
+  @Test(
+    arguments: [
+      ("a", "b", true, true), ("a", "c", true, false), ("a", "b", false, false),
+      ("ac", "b", true, false),
+    ],
+    [Role.worker, .etcd]
+  )
+  func aDrainNeedsTheOwnServer(_ row: (String, String, Bool, Bool), remainingRole: Role) {
+    let (after, drained, listens, refuses) = row
     var observedState: ObservedState = observedState(after + "b", after)
+    observedState.cluster.hosts[1].roles = [remainingRole]
     let ports = listens ? [ListeningPort(port: 6443, binary: APIServer.name)] : []
     observedState.facts["b"] = HostFacts(hostname: "b", listening: ports)
     var actions: [Remedy.Action] = []

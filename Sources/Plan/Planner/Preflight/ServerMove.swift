@@ -91,7 +91,7 @@ extension ObservedState {
     ]
   }
 
-  /// Refuses to drain a worker after the run has removed the API server that its kubelet uses.
+  /// Refuses to drain a node after the run has removed the API server that its kubelet uses.
   ///
   /// A local load balancer takes over the server's port in time.
   func requireOwnServers(draining drained: [String]) throws(Failure) {
@@ -99,7 +99,6 @@ extension ObservedState {
     let cutOff: [String] = hosts.filter { host in
       host.action(of: APIServer.name) == .remove && drained.contains(host.host)
         && facts[host.host]?.listening.contains { $0.binary == APIServer.name } == true
-        && names(with: .worker).contains(host.host)
     }.map(\.host)
     guard !cutOff.isEmpty else { return }
     var failure = Failure(
