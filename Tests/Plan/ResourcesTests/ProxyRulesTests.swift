@@ -63,6 +63,27 @@ import Testing
     #expect(Unexpected(result).description.contains("reboot the host") == isLeft)
   }
 
+  @Test(arguments: [false, true])
+  func `the chains that kube-proxy leaves go unless a rule uses them`(_ isUsed: Bool) async throws {
+    let sandbox = try await sandboxWithIptables()
+    try sandbox.write("iptables -t nat -X KUBE-NODEPORTS\n", to: "/stub/kube-proxy", mode: 0o755)
+    try sandbox.write("[Service]\n", to: "/etc/systemd/system/kube-proxy.service")
+    let unit = Unit(name: "kube-proxy.service", proxyMode: "nftables", reason: "services")
+    let changes = try await sandbox.changes(for: [.unit(unit)])
+    try sandbox.write(try sandbox.script(for: [.unit(unit)], changes), to: "/apply.sh")
+    let result = try await sandbox.run(
+      """
+      for chain in NODEPORTS PROXY-CANARY MARK-MASQ; do iptables -t nat -N KUBE-$chain; done
+      iptables -t nat -A KUBE-MARK-MASQ -j RETURN
+      \(isUsed ? "iptables -t nat -A OUTPUT -j KUBE-MARK-MASQ" : ":")
+      sh /apply.sh >&2 && iptables -t nat -S | sed -n '/^-. KUBE/p'
+
+      """
+    )
+    let used = "-N KUBE-MARK-MASQ\n-A KUBE-MARK-MASQ -j RETURN\n"
+    #expect(result.exitCode == 0 && result.output == (isUsed ? used : ""), "\(Unexpected(result))")
+  }
+
   /// Without `nft`, the rules of that mode would stay, and send connections to pods that are gone.
   @Test(arguments: ["nftables", "ipset"])
   func `the package of the previous mode leaves after kube-proxy has started`(_ name: String) {

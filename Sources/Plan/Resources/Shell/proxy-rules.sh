@@ -21,6 +21,17 @@ clean_proxy() {
   set --
   ! command -v timeout >/dev/null 2>&1 || set -- timeout -s KILL 60
   "$@" kube-proxy --cleanup
+  for tool in iptables ip6tables; do
+    remove_unused_chain "$tool" nat KUBE-MARK-MASQ
+    for table in mangle nat filter; do remove_unused_chain "$tool" "$table" KUBE-PROXY-CANARY; done
+  done 2>/dev/null
+}
+
+# remove_unused_chain TOOL TABLE CHAIN: for the chains that kube-proxy leaves. The rules of old kubelets
+# and of pod networks may jump to them.
+remove_unused_chain() {
+  "$1" -w -t "$2" -n -L "$3" | grep -qF '(0 references)' || return 0
+  "$1" -w -t "$2" -F "$3" && "$1" -w -t "$2" -X "$3"
 }
 
 # end_proxy: removes the rules of a kube-proxy that has stopped for good. They would keep sending
