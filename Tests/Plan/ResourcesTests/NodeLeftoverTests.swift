@@ -42,6 +42,7 @@ import Values
     let sandbox = try await Sandbox(userland)
     #expect(try await Self.reset(sandbox) == "0\n")
     #expect(!sandbox.exists("/etc/systemd/logind.conf.d") && !sandbox.exists("/run/containerd"))
+    #expect(sandbox.unitCalls().contains("kill --signal=HUP"))
   }
 
   @Test(arguments: Userland.allCases)
@@ -130,6 +131,20 @@ import Values
     }
     #expect(result.exitCode == 0 && sandbox.exists(records), "\(Unexpected(result))")
     #expect(events.contains { $0.message.contains("cannot remove the containers of pods") })
+  }
+
+  @Test(arguments: Userland.allCases)
+  func podsLeaveTheRootOfADamagedContainerd(_ userland: Userland) async throws {
+    let sandbox = try await Sandbox(userland)
+    let bundle: String = "/srv/images/io.containerd.runtime.v2.task/k8s.io/c1/config.json"
+    try sandbox.write("#!/bin/sh\nexit 1\n", to: "/stub/containerd", mode: 0o755)
+    try sandbox.write(
+      "root = \"/srv/images\"\n[plugins]\nroot = \"/srv/other\"\n",
+      to: "/etc/containerd/config.toml"
+    )
+    try sandbox.write("", to: bundle)
+    _ = try await Self.reset(sandbox)
+    #expect(!sandbox.exists(bundle))
   }
 
   @Test(arguments: [true, false], [true, false])

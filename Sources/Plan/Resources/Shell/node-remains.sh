@@ -3,11 +3,13 @@
 # Undoes what the kubelet and the runtime change on a host by themselves.
 
 # remove_shutdown_delay: the kubelet writes this file if logind would not wait long enough for pods.
+# Without the signal, logind keeps the delay, and the next kubelet does not write the file.
 remove_shutdown_delay() {
   file=/etc/systemd/logind.conf.d/99-kubelet.conf
   [ -e "$file" ] || return 0
   rm -f "$file" || return 1
   rmdir "${file%/*}" 2>/dev/null
+  systemctl kill --signal=HUP systemd-logind.service 2>/dev/null
   return 0
 }
 

@@ -52,9 +52,10 @@ remove_containerd_pods() {
     || note="containerd cannot remove the containers of pods; if $data_root stays, it has their files and secrets"
 }
 
-# containerd_directory KEY DEFAULT
+# containerd_directory KEY DEFAULT: a damaged containerd cannot print its settings.
 containerd_directory() {
-  "$binary" config dump 2>/dev/null | sed -n "s|^$1 = [\"']\\(/.*\\)[\"']\$|\\1|p" | grep . || echo "$2"
+  { "$binary" config dump || cat /etc/containerd/config.toml; } 2>/dev/null \
+    | sed -n "/^[[:space:]]*\\[/q; s|^$1 = [\"']\\(/.*\\)[\"']\$|\\1|p" | grep . || echo "$2"
 }
 
 # discard_tasks ROOT STATE: removes the bundles and mounts of pods whose processes have ended.
