@@ -9,7 +9,7 @@ label() { sed "s/^/$1 /"; }
 tables() (
   place=$(mktemp -d /dev/shm/nft.XXXXXX)
   for package in /opt/packages/*nft*.deb /opt/packages/libjansson*.deb; do dpkg-deb -x "$package" "$place"; done
-  LD_LIBRARY_PATH=$(echo "$place"/usr/lib/*-linux-*) "$place/usr/sbin/nft" list tables || echo 'unknown'
+  LD_LIBRARY_PATH=$(echo "$place"/usr/lib/*-linux-*) "$place/usr/sbin/nft" list tables || echo "unknown at $(date +%T)"
   rm -r "$place"
 )
 
