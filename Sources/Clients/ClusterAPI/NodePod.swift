@@ -34,8 +34,10 @@ package struct NodePod: Sendable, Equatable {
   /// Kubelets of 1.20 keep the Pod object up to a minute longer, until they clean up its sandbox.
   /// Source: kubernetes/kubernetes issue 97288.
   package let hasEnded: Bool
-  /// The termination grace period.
-  package let gracePeriod: Duration
+  /// When the grace period of a terminating pod ends, by the API server's clock.
+  private let deadline: Timestamp?
+  /// Whether its kubelet has finished with a terminating pod, and only a finalizer keeps it.
+  package let awaitsFinalizer: Bool
   /// Whether the pod is Ready, so that Services send it traffic.
   package let isReady: Bool
   /// When readiness last changed: `2026-01-31T12:00:00Z`.
@@ -70,6 +72,13 @@ package struct NodePod: Sendable, Equatable {
   /// Whether the pod is ready, and not just between two crashes.
   package func works(at now: Timestamp) -> Bool {
     isReady && !isLeaving && stableAt ?? now <= now
+  }
+
+  /// Whether the pod is so far past its grace period that waiting does not help.
+  ///
+  /// The margin covers the minute that kubelets of 1.20 may need; see `hasEnded`.
+  package func isOverdue(at now: Timestamp) -> Bool {
+    deadline.map { $0.advanced(bySeconds: 70) < now } ?? false
   }
 
   /// Whether the pod can run only on its current node, given the node-local claims `bound`.
@@ -118,7 +127,9 @@ package struct NodePod: Sendable, Equatable {
     workload = Self.workload(of: controller?["name"]?.string ?? name, metadata)
     isFinished = ["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
     isLeaving = metadata?["deletionTimestamp"] != nil
-    gracePeriod = .seconds(spec?["terminationGracePeriodSeconds"]?.integer ?? 30)
+    deadline = metadata?["deletionTimestamp"]?.string.flatMap(Timestamp.init(rfc3339:))
+    // The kubelet's last step is to delete the pod again, without a grace period.
+    awaitsFinalizer = metadata?["deletionGracePeriodSeconds"]?.integer == 0
     // Sidecars are init containers that keep running.
     let containers = ["containerStatuses", "initContainerStatuses"]
       .flatMap { pod["status"]?[$0]?.array ?? [] }

@@ -226,6 +226,9 @@ package struct SecureClient: Sendable {
     }
   }
 
+  /// The media types that requests ask for.
+  @TaskLocal static var accepted: String = "application/json"
+
   private static let longestLine = 4 << 20
 
   private func execute<Result>(
@@ -242,7 +245,7 @@ package struct SecureClient: Sendable {
     var request = HTTPClientRequest(url: base + path)
     request.method = .init(rawValue: method)
     request.headers.add(name: "User-Agent", value: "kubewright")
-    request.headers.add(name: "Accept", value: "application/json")
+    request.headers.add(name: "Accept", value: Self.accepted)
     if let token {
       request.headers.add(name: "Authorization", value: "Bearer \(token.revealText())")
     }

@@ -30,6 +30,9 @@ import Values
       var dryRuns = 0
       /// How often the node still reports a volume.
       var volumeReports = 0
+      /// When the kubelet has renewed its lease.
+      var renewal: JSONValue = .null
+      var deletions = 0
     }
     let contents: Mutex<Contents>
 
@@ -79,7 +82,7 @@ import Values
             }
             guard contents.ended.contains(name) else { return pod }
             return pod.merging([
-              "metadata": ["deletionTimestamp": "2026-01-01T00:00:00Z"],
+              "metadata": ["deletionTimestamp": "2999-01-01T00:00:00Z"],
               "status": ["containerStatuses": [["state": ["waiting": [:]]]]],
             ])
           }
@@ -106,7 +109,10 @@ import Values
           contents.isOpen = sent?["spec"]?["unschedulable"] == .null
           contents.isMarked = !contents.isOpen
           return Self.reply(200, [:])
+        case ("GET", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/a"):
+          return Self.reply(200, ["spec": ["renewTime": contents.renewal]])
         case ("DELETE", let path):
+          contents.deletions += 1
           contents.pods.removeAll { path.hasSuffix("/\($0)") }
           return Self.reply(200, [:])
         case ("POST", let path):
@@ -157,8 +163,44 @@ import Values
     #expect((drained != nil) == leaves && server.state.pods.isEmpty == leaves)
   }
 
-  /// A Ready kubelet never ends the pod `stuck`, and budgets protect the other two pods.
-  @Test(arguments: [("stuck", true), ("unready", true), ("ready", false)], [false, true])
+  /// The grace period of `stuck` has ended at midnight, and its Ready kubelet never ends it.
+  @Test(
+    arguments: [Drain.Reason.reboot, .rebuild, .restart, .lostRole, .reset],
+    [("00:01:00", false), ("00:02:00", true)]
+  )
+  func everyDrainContinuesWithoutAnOverduePod(
+    reason: Drain.Reason,
+    heartbeat: (time: String, passes: Bool)
+  ) async {
+    let server = Server(pods: ["stuck"])
+    server.contents.withLock { $0.renewal = .string("2026-01-01T\(heartbeat.time).000000Z") }
+    let notes = Mutex<[String]>([])
+    let drainer = NodeDrain(clients: drain(server).clients, timeout: .zero) { event in
+      if case .note(let text) = event { notes.withLock { $0.append(text) } }
+    }
+    let drained = try? await drainer.run(Drain(nodes: ["a": reason], leaving: []))
+    #expect((drained != nil) == heartbeat.passes && server.state.deletions == 0)
+    #expect(notes.withLock { $0.joined() }.contains("default/stuck") == heartbeat.passes)
+  }
+
+  @Test(arguments: [("2026", 30, 1), ("2026", 0, 0), ("2999", 30, 0)])
+  func onlyPodsThatWaitForTheirKubeletAreOverdue(year: String, grace: Int, count: Int) async throws
+  {
+    let pod: JSONValue = [
+      "metadata": [
+        "deletionTimestamp": .string("\(year)-01-01T00:00:00Z"),
+        "deletionGracePeriodSeconds": .integer(grace),
+      ]
+    ]
+    let client = SecureClient(base: "") { _, path, _ in
+      let body: JSONValue = path.hasPrefix("/api/v1/pods") ? ["items": [pod]] : pod
+      return SecureClient.Reply(status: 200, body: body.encoded)
+    }
+    #expect(try await KubernetesAPI(client: client).overduePods(at: .now()).count == count)
+  }
+
+  /// Budgets protect both pods.
+  @Test(arguments: [("unready", true), ("ready", false)], [false, true])
   func onlyARebuildContinuesWithBrokenPods(row: (pod: String, passes: Bool), isRebuild: Bool) async
   {
     let server = Server(pods: [row.pod], kept: ["unready", "ready"])

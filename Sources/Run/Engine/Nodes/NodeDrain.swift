@@ -106,15 +106,17 @@ struct NodeDrain: Sendable {
   /// this node. Pods that need the node could not be rescheduled, so they are kept. A dry-run
   /// eviction still checks their disruption budgets.
   ///
-  /// Before a rebuild, the node may be Ready but unable to stop pods, so the wait for each pod ends
-  /// after its grace period. Pods that are not ready are deleted despite their budgets, because the
+  /// A Ready node may be unable to stop pods, so the drain continues without overdue pods. It never
+  /// forces their deletion: a StatefulSet would start a second pod beside one that may still run.
+  ///
+  /// Before a rebuild, pods that are not ready are deleted despite their budgets, because the
   /// rebuild is meant to repair them.
   private func awaitDeparture(from node: String, for reason: Drain.Reason, pinned: Set<String>?)
     async throws
   {
     let stays: Bool = reason.stays
     let isRebuild: Bool = reason == .rebuild
-    var deadlines: [String: Duration] = [:]
+    var overdue: [String] = []
     // Track only the pods of the first poll. Some pods tolerate the cordon, so their replacements
     // may be scheduled onto this node again.
     var first: Set<String>?
@@ -132,7 +134,9 @@ struct NodeDrain: Sendable {
         let pods: [NodePod] = try await api.pods(on: node)
           .filter { $0.moves && first?.contains($0.uid) != false && !(stays && $0.hasEnded) }
         first = first ?? Set(pods.map(\.uid))
-        for pod in pods {
+        let now: Timestamp = await Self.time(for: pods, on: node, api)
+        overdue = pods.filter { $0.isOverdue(at: now) }.map(\.title)
+        for pod in pods where !pod.isOverdue(at: now) {
           let remains: Bool = !pod.isLeaving && pinned.map(pod.needsNode) == true
           let why: String? = pod.isLeaving ? nil : try await api.evict(pod, isDryRun: remains)
           // A disruption budget does not protect a crashing pod.
@@ -143,9 +147,6 @@ struct NodeDrain: Sendable {
             if why != nil {
               try await api.delete("/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)")
             }
-            let deadline: Duration = deadlines[pod.uid] ?? Time.now + pod.gracePeriod + .seconds(10)
-            deadlines[pod.uid] = deadline
-            if isRebuild, Time.now >= deadline { continue }
             ending.append(PendingCondition(name: "", text: "\(pod.title) is terminating"))
           }
         }
@@ -154,7 +155,13 @@ struct NodeDrain: Sendable {
       if kept.isEmpty, !ending.isEmpty, await hasFailed(node) { ending = [] }
       return WorkloadWait.PollResult(lags: kept + ending)
     }
-    guard var stall else { return }
+    guard var stall else {
+      guard !overdue.isEmpty else { return }
+      let what: String = "these pods have not ended long after their grace period"
+      return await events(
+        .note("warning: \(node): \(what), so the run continues: \(NameList.of(overdue))")
+      )
+    }
     let isSlow: Bool = !stall.lags.isEmpty && stall.lags.allSatisfy(\.name.isEmpty)
     stall.failure = Failure(
       .deadline,
@@ -169,6 +176,20 @@ struct NodeDrain: Sendable {
           + (reason.leaves ? "" : "; to move no pods, set upgrade.pods to stay")
     )
     throw stall.offeringOptions
+  }
+
+  /// Returns the time by which `pods` are judged.
+  ///
+  /// It is capped at the node's last heartbeat, so that a wrong clock on this machine cannot cut a
+  /// grace period short.
+  private static func time(for pods: [NodePod], on node: String, _ api: KubernetesAPI) async
+    -> Timestamp
+  {
+    let now: Timestamp = .now()
+    guard pods.contains(where: { $0.isOverdue(at: now) }),
+      let renewal = try? await api.leaseRenewal(of: node)
+    else { return now }
+    return min(now, Timestamp(rfc3339: renewal) ?? now)
   }
 
   /// Whether a node is known not to be Ready.
