@@ -106,6 +106,13 @@ extension World {
     register(in: store)
     guard let request = APIRequest.of(path) else { return Self.reply(404, [:]) }
     if let secret = answerSecret(method, request, store, host) { return Self.reply(200, secret) }
+    // The pod that checks a rebuilt node starts if the node works, and is not stored.
+    if bare == "/api/v1/namespaces/kube-system/pods", method == "POST" {
+      return Self.reply(201, body ?? [:])
+    }
+    if let node = hosts.values.first(where: { request.name == "kubewright-probe-\($0.name)" }) {
+      return Self.reply(200, ["status": ["phase": isReady(node) ? "Running" : "Pending"]])
+    }
     if method == "GET" {
       if bare == "/api/v1/nodes" {
         let key = SIMD2(store, clock.hour)

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Facts
 package import Planner
 import Spec
 import Values
@@ -214,12 +215,23 @@ package struct ApplyOperation: Sendable {
     {
       try session.state.update { $0.unfinishedRun = nil }
     }
+    if intent.appliesSpec, scope == .everything { try endReboots(in: found.observedState) }
     if intent.appliesSpec, scope == .everything, found.observedState.restore?.phase == .started,
       leftOut.reasons.isEmpty
     {
       try session.state.update { $0.restore?.phase = .ended }
     }
     return leftOut
+  }
+
+  /// Ends an unfinished `reboot` of the hosts that have booted since, and have passed this run.
+  private func endReboots(in observedState: ObservedState) throws {
+    let record: StateRecord = try session.state.read()
+    let boots: [String: String] = observedState.facts.compactMapValues(\.bootID).filter {
+      observedState.skipped[$0.key] == nil && record.baselines?[$0.key] == nil
+    }
+    let rest: RebootRecord? = record.reboot?.without(booted: boots)
+    if rest != record.reboot { try session.state.update { $0.reboot = rest } }
   }
 
   /// Returns how the run continues without the applications or the workers that have failed.

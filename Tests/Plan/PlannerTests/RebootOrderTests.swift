@@ -138,6 +138,19 @@ import Values
     #expect(try reboots().count == 6)
   }
 
+  /// Only a was told to reboot, d is not healthy, and all but c have booted since.
+  @Test(arguments: [(false, ["c", "d"]), (true, ["b", "c", "d"])])
+  func aHostThatHasBootedByOtherMeansIsFinished(updates: Bool, left: [String]) {
+    let request = RebootRequest(updates: updates)
+    let first = ["a": "1", "b": "1", "c": "1", "d": "1"]
+    var record = RebootRecord(request, pending: first.keys.sorted(), after: nil, present: first)
+    record?.boots["a"] = "1"
+    let present = ["a": "2", "b": "2", "c": "1"]
+    record = RebootRecord(request, pending: first.keys.sorted(), after: record, present: present)
+    #expect(record?.without(booted: present)?.pending == left)
+    #expect((record?.without(booted: first.mapValues { _ in "3" }) == nil) == !updates)
+  }
+
   @Test mutating func aRunEndsWhenItsLastHostHasLeftTheSpec() throws {
     let request = RebootRequest()
     observedState.rebootRecord = RebootRecord(request, pending: ["gone"], after: nil)

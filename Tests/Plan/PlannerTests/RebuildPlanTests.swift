@@ -110,6 +110,13 @@ import Values
     #expect(try order(observedState) == "podsStay b, discardState b, change b")
   }
 
+  @Test func aPodStartsBeforeTheNodeIsUncordoned() throws {
+    let steps = try Planner.plan(observedState(rebuilding: ["b"]), for: .up).steps
+      .filter { [.discardState, .wait(.podStarts), .uncordon].contains($0.action) }
+    #expect(steps.map(\.action) == [.discardState, .wait(.podStarts), .uncordon])
+    #expect(steps.allSatisfy { $0.hosts == ["b"] })
+  }
+
   @Test func serversStayUntouched() throws {
     let plan = try Planner.plan(observedState(rebuilding: ["a"]), for: .up)
     #expect(

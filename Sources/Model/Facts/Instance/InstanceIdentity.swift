@@ -75,3 +75,8 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
   /// aws:///us-west-2a/i-0abc, as the external cloud provider names nodes.
   package var providerID: String { "aws:///\(zone)/\(id)" }
 }
+
+extension HostFacts {
+  /// The name that EKS gives the host's node; nil if the node has the host's name.
+  package var nodeName: String? { managedInstance?.id ?? instance?.nodeName }
+}

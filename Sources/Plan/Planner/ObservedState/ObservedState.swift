@@ -171,8 +171,3 @@ extension ObservedState {
     hosts.first { $0.host == host }?.desired ?? []
   }
 }
-
-extension HostFacts {
-  /// The name that EKS gives the host's node; nil if the node has the host's name.
-  package var nodeName: String? { managedInstance?.id ?? instance?.nodeName }
-}

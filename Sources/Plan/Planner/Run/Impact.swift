@@ -39,9 +39,9 @@ extension Step.Action {
   package var impact: Impact {
     switch self {
     case .record(.unchanged), .noteHealth, .awaitWorkloads, .postpone: .reads
-    // These waits have side effects: `newCertificate` may restart a server, and `servicesWork`
-    // starts pods.
-    case .wait(.newCertificate), .wait(.servicesWork): .listed
+    // These waits have side effects: `newCertificate` may restart a server, and the others start
+    // pods.
+    case .wait(.newCertificate), .wait(.servicesWork), .wait(.podStarts): .listed
     case .wait: .reads
     case .begin, .record, .recordReboots, .noteReplicas, .noteBaseline, .identify, .sendBinaries,
       .download,

@@ -7,6 +7,13 @@ extension ObservedState {
   /// The workers whose state this run discards.
   package var rebuiltHosts: [String] { hosts.filter { $0.rebuild != nil }.map(\.host) }
 
+  /// The rebuilt hosts of `batch` that must start a pod.
+  ///
+  /// A join does not wait for its node, because that would delay other joins.
+  func startingPods(after batch: [HostPlan]) -> [String] {
+    batch.hosts { $0.rebuilds && !newcomers.contains($0.host) }
+  }
+
   var rebuildWarnings: [String] {
     guard !rebuiltHosts.isEmpty else { return [] }
     return [

@@ -201,6 +201,7 @@ struct RunOrder {
     parts.awaitHealth(of: batch, in: stage)
     on(nodes, .wait(.readyAgain))
     on(batch.hosts { $0.proxyAction == .restart }, .wait(.proxySynced))
+    on(observedState.startingPods(after: batch), .wait(.podStarts))
     on(losingProxy, .wait(.servicesWork))
     on(losingProxy, .record(.servicesChecked))
     if stage == .workers {

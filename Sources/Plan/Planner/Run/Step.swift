@@ -95,6 +95,7 @@ package struct Step: Sendable, Equatable {
     case nodeReturned = "the node is back"
     case proxySynced = "kube-proxy has synced"
     case servicesWork = "services work without kube-proxy"
+    case podStarts = "a pod starts there"
     case credentialsAccepted = "EKS accepts the credentials"
     case noWorse = "it passes its health check"
     case podsReady = "the pods are ready again"

@@ -13,15 +13,29 @@ package enum OSMaintenance: Sendable, Equatable {
   /// Prints the host's boot ID; nothing while it shuts down.
   package static let bootScript = "\(Shell.setting)\n\(functions)\ncurrent_boot\n"
 
-  /// Returns a script with one step.
+  /// Returns a script that exits with `HostScript.busyExitCode` while another has the host's lock.
   ///
-  /// It takes the host's lock, so no reboot interrupts an update.
+  /// So no reboot interrupts an update.
   package func script(cluster: String) -> String {
-    let call =
-      switch self {
-      case .updatePackages(let manager): ["update_packages", manager]
-      case .reboot(let boot): ["end_boot", boot]
-      }
+    switch self {
+    case .updatePackages(let manager):
+      return Self.step(["update_packages", manager], of: cluster)
+    case .reboot(let boot):
+      // A reboot may be the repair of a full or read-only disk, so it must not need the lock itself.
+      return """
+        \(Shell.setting)
+        state=\(HostScript.stateDirectory)
+        \(HostScript.lockFunctions)
+        \(Self.functions)
+        (stop() { exit 1; }; lock && rm -f "$state/lock")
+        [ $? != \(HostScript.busyExitCode) ] || exit \(HostScript.busyExitCode)
+        \(Shell.command(["end_boot", boot])) </dev/null
+
+        """
+    }
+  }
+
+  private static func step(_ call: [String], of cluster: String) -> String {
     var steps = Steps()
     steps.add(
       ResourceID(kind: "host", name: call[0]),

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Facts
 import Objects
 package import Planner
 import Resources
@@ -325,7 +326,10 @@ package struct Applier: Sendable {
       try await rebooter.reboot(hosts, isIfNeeded: isIfNeeded)
       for host in hosts { await journal.add(.reboot, host: host) }
     case .recordReboots(let request, let pending):
-      try state.update { $0.reboot = RebootRecord(request, pending: pending, after: $0.reboot) }
+      let boots: [String: String] = observedState.facts.compactMapValues(\.bootID)
+      try state.update {
+        $0.reboot = RebootRecord(request, pending: pending, after: $0.reboot, present: boots)
+      }
       try await state.share()
     }
   }
@@ -390,6 +394,8 @@ package struct Applier: Sendable {
     case .nodeReturned: try await nodes.awaitReturn(of: hosts)
     case .proxySynced: try await nodes.awaitProxies(on: hosts)
     case .servicesWork: try await ServiceHealth(health: health).awaitServices(on: hosts)
+    case .podStarts:
+      for host in hosts { try await PodStartCheck(healthCheck: healthCheck).pass(on: host) }
     case .credentialsAccepted: try await health.confirmCredentials(of: hosts)
     case .noWorse:
       let pods: [NodePod] = noted.takeDaemonPods(on: names)

@@ -8,7 +8,8 @@ mount -t tmpfs -o mode=0755 tmpfs /run/systemd/nspawn
 mount -t tmpfs -o mode=0755 tmpfs /run/netns
 
 # With discard, the outer system gets the space of deleted files back.
-[ ! -e var-lib.img ] || mount -o loop,noinit_itable,discard var-lib.img var-lib
+mount_disk() { [ ! -e var-lib.img ] || mount -o loop,noinit_itable,discard var-lib.img var-lib; }
+mount_disk
 
 # attach SOURCE TARGET [ro]: mounts a file or directory of the outer system in the machine.
 attach() {
@@ -24,6 +25,8 @@ attach() {
 assemble() {
   while mountpoint -q root; do umount -R root; done
   reset_disk
+  # As on a real machine, a boot ends the read-only state that follows a disk error.
+  [ ! -e var-lib.img ] || touch -c var-lib || { umount var-lib && mount_disk; }
   mount -t overlay overlay -o lowerdir=lower,upperdir=upper,workdir=work root
   [ ! -d var-lib ] || attach var-lib /var/lib
   if [ -d /lib/modules ]; then attach /lib/modules /usr/lib/modules ro; fi
