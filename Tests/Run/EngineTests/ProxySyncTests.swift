@@ -30,6 +30,21 @@ import Values
     #expect(ProxySync(answer: answer, network: NetworkSpec()) == state)
   }
 
+  @Test(arguments: [
+    (3, 110, 130, true), (0, 110, 130, false), (3, 90, 130, false), (3, 129, 130, false),
+  ])
+  func aChangeThatIsNotWrittenCountsAfterFailures(failures: Int, queued: Int, now: Int, fails: Bool)
+  {
+    let answer: String = """
+      answered
+      \(Self.time) 100
+      kubeproxy_sync_proxy_rules_last_queued_timestamp_seconds \(queued)
+      kubeproxy_sync_proxy_rules_iptables_restore_failures_total \(failures)
+      now \(now)
+      """
+    #expect(ProxySync(answer: answer, network: NetworkSpec()) == (fails ? .failed : .synced))
+  }
+
   @Test func dualStackNeedsBothFamilies() {
     var network = NetworkSpec()
     network.podCIDRs.second = CIDR("fd00:1::/56")
@@ -79,7 +94,7 @@ import Values
     defer { scratch.remove() }
     let unit = "#!/bin/sh\necho SubState=running; echo MainPID=\(process)\n"
     try scratch.write(unit, to: "systemctl", mode: 0o755)
-    for binary in [client, "cat", "grep", "sort", "timeout", "tr"] {
+    for binary in [client, "cat", "date", "grep", "sort", "timeout", "tr"] {
       let path = try Command.path(of: binary == "wget" ? "busybox" : binary)
       try await Command.run("ln", "-s", path, "\(scratch.path)/\(binary)")
     }

@@ -12,7 +12,7 @@ package enum ProxySync: Sendable, Equatable {
   case synced
   /// kube-proxy answers, but has not written its rules yet.
   case pending
-  /// kube-proxy has tried to write its rules, but never with success.
+  /// kube-proxy has tried to write its rules, but never with success, or not since a change.
   case failed
   /// kube-proxy does not answer on its metrics port.
   case silent
@@ -39,11 +39,18 @@ package enum ProxySync: Sendable, Equatable {
       lines.first { $0.count == 2 && $0[0] == "kubeproxy_sync_proxy_rules_\(name)" }
         .flatMap { Double($0[1]) }
     }
+    let now: Double = lines.first { $0.count == 2 && $0[0] == "now" }.flatMap { Double($0[1]) } ?? 0
     let states: [Self] = network.byFamily.map { family in
       // Newer releases report a timestamp for each IP family, and none before the first successful
       // sync.
       let label = "{ip_family=\"\(family.isIPv6 ? "IPv6" : "IPv4")\"}"
       if let time = value("last_timestamp_seconds" + label) ?? value("last_timestamp_seconds") {
+        func own(_ name: String) -> Double { value(name + label) ?? value(name) ?? 0 }
+        let queued: Double = own("last_queued_timestamp_seconds")
+        // A sync can also be slow, or wait for minSyncPeriod, so one must have failed.
+        let hasFailed: Bool =
+          own("iptables_restore_failures_total") + own("nftables_sync_failures_total") > 1
+        if hasFailed, queued > time, now - queued > 10 { return .failed }
         return time > 0 ? .synced : .pending
       }
       if let attempts = value("duration_seconds_count" + label), attempts > 0 { return .failed }

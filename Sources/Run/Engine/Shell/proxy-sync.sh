@@ -13,5 +13,6 @@ proxy_sync() {
     127) echo unknown ;;
   esac
   printf '%s\n' "$answer" |
-    grep -E '^kubeproxy_sync_proxy_rules_(last_timestamp_seconds|duration_seconds_count|latency_microseconds_count)'
+    grep -E '^kubeproxy_sync_proxy_rules_(last_|duration_seconds_count|latency_microseconds_count|[a-z_]*failures_total)'
+  echo "now $(date +%s)"
 }
