@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Spec
+import Values
 
 /// Adds recent changes and last-resort remedies to the findings of all rules.
 extension Evidence {
@@ -23,11 +24,20 @@ extension Evidence {
     }
   }
 
+  private static let machineRules: Set<String> = MachineError.names.union([
+    DiskStalled.name, MountHung.name,
+  ])
+
   /// Adds each host's recent changes and the rebuild remedy, but only to its first broken finding.
   func completing(_ findings: [Finding]) -> [Finding] {
     let byName: [String: HostEvidence] = Dictionary(hosts.map { ($0.name, $0) }) { $1 }
     var described: Set<String> = []
-    var rebuilt: Set<String> = []
+    // A rebuild cannot repair the machine.
+    let machines: Set<String> = Set(
+      findings.filter { $0.severity == .broken && Self.machineRules.contains($0.rule) }
+        .compactMap(\.host)
+    )
+    var rebuilt: Set<String> = machines
     return addingBlocks(to: findings).compactMap { found -> Finding? in
       var finding: Finding = checkingRemedies(of: found)
       guard finding.severity == .broken else {
@@ -39,9 +49,18 @@ extension Evidence {
           !finding.evidence.contains($0)
         }
         finding.evidence += lines.map { Finding.line(name == finding.host ? $0 : "\(name): \($0)") }
+        if let host = byName[name], finding.rule != ProgramBroken.name,
+          !machines.contains(name), !host.changes.lostFiles.isEmpty
+        {
+          let remedy: String = host.reinstalling(host.changes.lostFiles.map(\.package))
+          finding.remedies.insert(TerminalText.escape("on \(name), \(remedy)"), at: 0)
+        }
         if let command = byName[name]?.changes.resumeCommand {
           finding.remedies.insert("on \(name), run `\(command)`", at: 0)
         }
+      }
+      if let host = finding.host, machines.contains(host) {
+        finding.remedies.removeAll { $0.contains(Remedies.rebuildCommand(host)) }
       }
       if let host = finding.host.flatMap({ byName[$0] }), isRebuilt(finding, on: host) {
         if rebuilt.insert(host.name).inserted { finding.remedies += Remedies.rebuild(host.spec) }

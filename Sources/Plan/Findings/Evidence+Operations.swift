@@ -82,14 +82,12 @@ extension Evidence {
   private static let unstarted: Set<String> = [
     ServiceDown.name, ServerDown.name, EtcdDown.name, EtcdDataMissing.name,
   ]
-  /// The rules whose remedies are manual, and need no Kubewright command.
-  private static let manual: Set<String> = [
-    ClockSkew.name, DiskFull.name, DiskReadOnly.name, DiskMissing.name,
-  ]
-  /// The rules for machine faults that can make a restore fail.
-  private static let blockers: Set<String> = manual.union([
-    HostUnreachable.name, AddressLost.name, MemoryLow.name,
+  /// The rules whose faults can be repaired without Kubewright.
+  private static let manual: Set<String> = MachineError.names.union([
+    ClockSkew.name, DiskMissing.name, DiskStalled.name,
   ])
+  /// The rules for machine faults that can make a restore fail.
+  private static let blockers: Set<String> = manual.union([HostUnreachable.name, AddressLost.name])
 
   private func explains(_ operation: UnfinishedOperation, _ fault: Finding) -> Bool {
     let host: String = fault.host ?? ""
@@ -118,8 +116,11 @@ extension Evidence {
   ///
   /// The usual remedies would start the cluster with `up`, or begin another restore.
   private static func whileStopped(_ fault: Finding) -> Finding {
-    guard !manual.contains(fault.rule) else { return fault }
     var fault: Finding = fault
+    guard !manual.contains(fault.rule) else {
+      fault.remedies.removeAll { $0.contains("`kubewright ") }
+      return fault
+    }
     fault.remedies =
       fault.log == nil
       ? ["repair the host, or replace it in the spec"]

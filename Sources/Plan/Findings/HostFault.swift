@@ -24,7 +24,8 @@ extension Evidence {
       {
         guard let host = finding.host else { continue }
         let parts: [Subsystem] = [finding.subject] + finding.explains
-        var own: HostFault = fault(rule.name, finding.what, parts, on: host)
+        let name: String = finding.rule.isEmpty ? rule.name : finding.rule
+        var own: HostFault = fault(name, finding.what, parts, on: host)
         own.isPassing = finding.isPassing
         found[host, default: []].append(own)
       }

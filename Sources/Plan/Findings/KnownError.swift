@@ -8,6 +8,8 @@ struct KnownError {
   var unit: String?
   let texts: [String]
   let remedy: String
+  /// The pattern of the file that the error names, which replaces `FILE` in the remedy.
+  var file: String?
 
   /// The messages that bbolt, the database of etcd and containerd, prints for a corrupt file.
   static let ofDatabase = [
@@ -34,17 +36,17 @@ struct KnownError {
     ),
     Self(
       unit: "kubelet.service",
-      texts: ["could not restore state from checkpoint"],
-      remedy: "on the host, run `rm /var/lib/kubelet/*_manager_state`; "
-        + "then restart the pods that have exclusive CPUs"
+      texts: ["checkpoint"],
+      remedy: "the kubelet cannot read its checkpoint: on the host, run `mv /var/lib/kubelet/FILE "
+        + "/var/lib/kubelet/FILE.damaged`; then restart the pods that have exclusive CPUs, memory "
+        + "or devices",
+      file: "[a-z]+_[a-z]+_state"
     ),
     Self(
       unit: "containerd.service",
       texts: ofDatabase,
-      remedy: "its database is damaged (it holds only images and containers): reboot the host if "
-        + "pods still run there; then run `systemctl stop kubelet containerd && mv "
-        + "/var/lib/containerd /var/lib/containerd.damaged-$(date +%s) && rm -rf "
-        + "/var/lib/cni/networks` there, and \(Remedies.up)"
+      remedy: "its database is damaged (it holds only images and containers): "
+        + Remedies.rebuildCommand("HOST")
     ),
     Self(
       texts: ofImageStore,
@@ -70,6 +72,12 @@ struct KnownError {
 
   private func matches(_ text: String, of source: String?) -> Bool {
     (unit == nil || unit == source) && texts.contains { text.contains($0) }
+      && (file == nil || file(in: text) != nil)
+  }
+
+  private func file(in text: String) -> String? {
+    file.flatMap { try? Regex($0) }.flatMap { text.matches(of: $0).last }
+      .map { String(text[$0.range]) }
   }
 
   static func isKnown(_ line: String, of unit: String?) -> Bool {
@@ -78,8 +86,11 @@ struct KnownError {
 
   static func remedies(for finding: Finding) -> [String] {
     let evidence = finding.evidence.joined(separator: "\n")
+    // With a fault of the machine, an intact file cannot be read either.
+    guard SystemError(in: evidence) == nil else { return [] }
     return all.filter { $0.matches(evidence, of: finding.log) }.map {
       $0.remedy.replacing("HOST", with: finding.host ?? "HOST")
+        .replacing("FILE", with: $0.file(in: evidence) ?? "FILE")
     }
   }
 }

@@ -32,6 +32,12 @@ enum Remedies {
     "find the cause with `kubewright logs \(host) \(unit.replacing(".service", with: ""))`"
   }
 
+  static func logs(ofServer binary: String, in evidence: Evidence) -> [String] {
+    evidence.hosts(with: .controlPlane).filter { $0.fault == nil }.map {
+      log(of: binary, on: $0.name)
+    }
+  }
+
   /// Returns the ways to recover etcd without quorum, starting with the newest data.
   static func restore(_ evidence: Evidence) -> [String?] {
     let members = evidence.hosts(with: .etcd)

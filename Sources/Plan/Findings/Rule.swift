@@ -27,10 +27,11 @@ extension Evidence {
       StateMissing.self, CertificatesDue.self, DiskMissing.self, HostUnreachable.self,
       MemberGone.self,
       AddressLost.self,
-      ClockSkew.self, DiskReadOnly.self, DiskFull.self, MemoryLow.self, HostConflicts.self,
-      ServiceMissing.self, CertificateExpired.self, EtcdStaleMember.self, EtcdDataMissing.self,
-      EtcdDamaged.self, EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self, EtcdAlarm.self,
-      EtcdFull.self, EtcdMembers.self, EtcdSlow.self, SnapshotFailed.self, ServiceStarting.self,
+      ClockSkew.self, DiskFull.self, MemoryLow.self, MachineError.self, DiskStalled.self,
+      MountHung.self, ProgramBroken.self, HostConflicts.self, ServiceMissing.self,
+      CertificateExpired.self, EtcdStaleMember.self, EtcdDataMissing.self,
+      EtcdDamaged.self, EtcdSlow.self, EtcdDown.self, EtcdQuorum.self, EtcdIsolated.self,
+      EtcdAlarm.self, EtcdFull.self, EtcdMembers.self, SnapshotFailed.self, ServiceStarting.self,
       ServerDown.self, APIUnreachable.self, ServiceDown.self, PermissionsMissing.self,
       NodeCannotReachAPI.self, TokenKeyChanged.self,
       LeaderMissing.self, ControllerIdle.self, KernelSetting.self, ConntrackFull.self,
@@ -39,8 +40,8 @@ extension Evidence {
       NodePressure.self,
       NetworkUnavailable.self, RulesMissing.self, RouteDiverted.self, ProxyUnsynced.self,
       KubeletUnreachable.self,
-      SandboxFails.self, PodsNotStarted.self, SystemPodDown.self, PodsStuck.self, NodeCordoned.self,
-      WebhookDown.self,
+      SandboxFails.self, PodsNotStarted.self, SystemPodDown.self, PodsStuck.self,
+      PodsNotEnding.self, NodeCordoned.self, WebhookDown.self,
       PodsRejected.self, ServiceNetworkDeleted.self, AddonMissing.self, AddonDown.self,
       ExtensionDown.self, TrafficFails.self,
       ChecksFail.self, NamespaceStuck.self, InputChanged.self, HostDrift.self,
@@ -76,7 +77,7 @@ extension Evidence {
         guard !isExplained else { continue }
         let log = finding.log.flatMap { unit in hosts.first { $0.name == finding.host }?.logs[unit]
         }
-        finding.rule = rule.name
+        if finding.rule.isEmpty { finding.rule = rule.name }
         finding.evidence += UnitLog.essence(of: log ?? []).map(Finding.line)
         if KnownError.remedies(for: finding).isEmpty {
           let known: [String] = UnitLog.recentErrors(in: log ?? []).filter {

@@ -8,7 +8,7 @@ import PKI
 import Planner
 import Spec
 import Transport
-import Values
+package import Values
 package import Verify
 
 /// Reads the state of hosts and nodes.
@@ -58,8 +58,13 @@ package struct StatusOperation: Sendable {
   private var limit: Duration { session.minimumTimeout.limit(.seconds(180)) / 36 }
 
   /// Returns the findings that explain a failed run or check; none if they cannot be read.
-  package func findings(explaining error: String, ofUp: Bool = false) async -> [Finding] {
+  package func findings(explaining error: String, steps: [Failure] = [], ofUp: Bool = false) async
+    -> [Finding]
+  {
     guard var evidence = try? await read().evidence else { return [] }
+    for (index, host) in evidence.hosts.enumerated() {
+      evidence.hosts[index].failedSteps = steps.filter { $0.host == host.name }.compactMap(\.why)
+    }
     // If `up` has applied all its changes, running it again would not repair any host.
     if ofUp, (try? session.state.read())?.unfinishedRun == nil {
       evidence.unrepaired = Set(evidence.hosts.map(\.name) + [nil])

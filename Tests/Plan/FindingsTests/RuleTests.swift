@@ -57,8 +57,31 @@ struct RuleTests {
     Case("clock-wrong?") { for host in ["a", "b", "c"] { $0.say(host, "time 2000") } },
     Case(
       "disk-read-only b",
-      b: "disk /x 1 ro 4096 100 50 0 0\nunit kubelet.service failed unknown"
+      b: "unwritable /x /x Read-only file system\nunit kubelet.service failed unknown"
     ),
+    Case("disk-failing b", b: "unwritable /x /x Input/output error"),
+    Case("disk-full b", b: "unwritable /x /x Disk quota exceeded"),
+    Case("disk-full b", b: "unwritable /x /x No space left on device\ndisk /x 1 rw 4096 100 0 0 0"),
+    Case("", b: "unwritable /x /x invalid argument 'fsync' to 'conv'"),
+    Case("disk-stalled b", b: "stalled /x /x 0\nunit kubelet.service active silent"),
+    Case("disk-stalled b?", b: "stalled /x /x 9000"),
+    Case("disk-stalled b?", b: "stalled /x /x unknown"),
+    Case("", b: "slow /x /x 5"),
+    Case("disk-stalled b, pods-not-started b") {
+      $0.say("b", "slow /x /x 5")
+      $0["b"].node?.waitingPods = ["shop/web-1"]
+    },
+    Case("mount-hung b") {
+      $0.say("b", "dead-mount /x nfs4 files:/a Stale file handle")
+      $0.api?.overduePods = ["b": ["shop/db-0"]]
+    },
+    Case("mount-hung b?", b: "dead-mount /x nfs4 files:/a no answer"),
+    Case("program-broken b") {
+      $0.say("b", "unrunnable runc libseccomp.so.2 libseccomp2 cannot open shared object file")
+      $0.conflict(.breaking)
+      $0.stick("shop")
+    },
+    Case("program-broken b", b: "unrunnable /opt/cni/bin/a /opt/cni/bin/a - the file is empty"),
     Case("disk-full b", b: "disk /x 1 rw 4096 100 50 1000 0\nunit kubelet.service failed unknown"),
     Case(
       "service-down b, disk-full b?",
@@ -163,9 +186,14 @@ struct RuleTests {
     Case("etcd-members?") {
       $0.member("a") { $0.peers = ["https://10.0.0.1:2380", "https://10.0.0.9:2380"] }
     },
-    Case("etcd-slow b?") {
-      let name = "etcd_disk_wal_fsync_duration_seconds"
-      $0.member("b", metrics: "\(name)_bucket{le=\"0.128\"} 170\n\(name)_count 200") { _ in }
+    Case("", b: "slow-syncs 5 2 9 5\nslow-syncs 1 2 9 5"),
+    Case("etcd-slow b?", b: "slow-syncs 5 7 12 2\nslow-syncs 1 7 12 2"),
+    Case("etcd-slow b?", b: "slow-syncs 5 60 200 5"),
+    Case("etcd-slow b", b: "slow-syncs 5 20 50 5\nslow-syncs 1 20 50 5"),
+    Case("etcd-slow b") {
+      $0.say("b", "slow-syncs 5 7 12 2\nslow-syncs 1 7 12 2")
+      $0["b"].member = .failed(Failure(.deadline, "no answer"))
+      $0.loseAPI()
     },
     Case("snapshot-failed b", b: "unit kubewright-etcd-snapshot.service failed unknown"),
     Case("api-server-down a") {
@@ -443,7 +471,8 @@ struct RuleTests {
 
   @Test(arguments: [
     ("kubelet", "bind: address already in use", "ss -ltnp"),
-    ("kubelet", "could not restore state from checkpoint", "manager_state"),
+    ("kubelet", #"delete the checkpoint file "/a/cpu_manager_state""#, "t/cpu_manager_state"),
+    ("kubelet", "failed to get checkpoint allocated_pods_state", "t/allocated_pods_state"),
     ("etcd", "open /var/lib/etcd/member/snap/db: permission denied", "chown"),
     ("containerd", "panic: invalid freelist page: 0", "is damaged"),
     ("containerd", "panic: runtime error (in go.etcd.io/bbolt.(*Cursor).search)", "is damaged"),
@@ -526,7 +555,7 @@ struct RuleTests {
     #expect(fixture.findings.text.split(separator: "`kubewright").count == 2)
   }
 
-  @Test(arguments: [("yxx", "from the other members"), ("xxx", "disarms"), ("xyz", "--from HOST")])
+  @Test(arguments: [("yxx", "from the other members"), ("xxx", "disarms"), ("xyz", "--from c")])
   func corruptionNeedsARestoreOnlyWithoutAGoodMajority(data: String, remedy: String) {
     var fixture = ClusterFixture()
     fixture.corrupt(data)
@@ -538,6 +567,7 @@ struct RuleTests {
     .needsLinux,
     arguments: [
       ("hello\nit is too large", ["hello", "it is too large"]),
+      ("E0105 1:2 3 a.go:4] err=<\n\tcode 2\n\tno library\n >", ["err=< code 2 no library"]),
       ("panic: bad\n  frame\n  frame", ["panic: bad"]),
       (
         "panic: bad\ngoroutine 1 [running]:\nruntime.gopanic({0x1})\n\t/go/panic.go:1\n"

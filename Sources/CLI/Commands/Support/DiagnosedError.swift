@@ -73,6 +73,7 @@ extension ClusterSession {
         error: error,
         findings: await StatusOperation((try? current()) ?? self).findings(
           explaining: "\(error)",
+          steps: failures.filter { $0.kind == .step },
           ofUp: isUp
         )
       )

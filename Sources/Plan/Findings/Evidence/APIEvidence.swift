@@ -25,6 +25,8 @@ package struct APIEvidence: Sendable {
   package var ignoredDeployments: [String] = []
   /// The pods that the scheduler has not looked at.
   package var ignoredPods: [String] = []
+  /// The pods that are far past their grace period, as `NAMESPACE/NAME` by node name.
+  package var overduePods: [String: [String]] = [:]
   /// Whether all ServiceCIDR objects are being deleted.
   package var hasDeletedServiceNetwork: Bool = false
   /// Read only if a node waits for a cloud controller manager.

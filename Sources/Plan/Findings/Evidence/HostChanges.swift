@@ -14,6 +14,10 @@ package struct HostChanges: Sendable {
   private var kernelErrors: [String] = []
   /// The processes that a signal has stopped.
   private var frozen: [(id: Int, name: String)] = []
+  /// The programs and libraries that are gone from their packages.
+  private(set) var lostFiles: [(package: String, path: String)] = []
+  /// The cgroup files that limit the writes of a service.
+  private var throttles: [(file: String, device: String, limit: String)] = []
   /// The lines for `TrafficBlock`.
   private(set) var network: [[String]] = []
 
@@ -27,6 +31,9 @@ package struct HostChanges: Sendable {
       case ("sysctl", 4): sysctls.append("\(words[1]) is \(words[2]), not \(words[3])")
       case ("package", 3):
         packages.append("\(words[2]) (\(HostSnapshot.age(max(0, Int(words[1]) ?? 0))) ago)")
+      case ("lost", 3): lostFiles.append((words[1], words[2]))
+      case ("throttle", 4...):
+        throttles.append((words[1], words[2], words.dropFirst(3).joined(separator: " ")))
       case ("failed", 2): failedUnits.append(words[1])
       case ("kernel", 2...): kernelErrors.append(words.dropFirst().joined(separator: " "))
       case ("frozen", 3...): if let id = Int(words[1]), id > 1 { frozen.append((id, words[2])) }
@@ -41,11 +48,24 @@ package struct HostChanges: Sendable {
     frozen.isEmpty ? nil : "kill -CONT " + frozen.map { String($0.id) }.joined(separator: " ")
   }
 
+  /// The remedy for a disk that is slow only because of a limit.
+  var throttleRemedy: String? {
+    let commands: [String] = throttles.map { file, device, _ in
+      let none: String = file.hasSuffix("io.max") ? "wbps=max wiops=max" : "0"
+      return "echo \(Shell.quote("\(device) \(none)")) >\(Shell.quote(file))"
+    }
+    guard !commands.isEmpty else { return nil }
+    return "lift the limit on writes: on the host, run `\(commands.joined(separator: "; "))`, and "
+      + "remove the setting that has caused it"
+  }
+
   /// Returns lines of evidence; `known` are the units that are reported elsewhere.
   func lines(without known: [String]) -> [String] {
     let lists: [(title: String, items: [String])] = [
-      ("changed since the last `up`", edited + sysctls), ("third-party drop-ins", dropIns),
+      ("changed since the last `up`", edited.distinct + sysctls), ("third-party drop-ins", dropIns),
       ("changed packages", packages),
+      ("gone from their packages", lostFiles.map { "\($0.path) (\($0.package))" }),
+      ("limits on writes", throttles.map { "\($0.limit) in \($0.file)" }),
       ("processes stopped by a signal", frozen.map { "\($0.name) (\($0.id))" }),
       ("other failed units", failedUnits.filter { !known.contains($0) }),
     ]

@@ -50,6 +50,19 @@ extension HostEvidence {
       + (node?.warnings ?? []).prefix(2).map { "its node reports \($0)" }
   }
 
+  /// Returns the remedy that restores the files of packages.
+  func reinstalling(_ packages: [String]) -> String {
+    let names: String = Shell.command(packages.distinct)
+    let command: String? = (facts ?? recordedFacts)?.packageManager.map { manager in
+      switch manager {
+      case .apt: "apt-get update; apt-get install -y --reinstall \(names)"
+      case .dnf, .yum: "\(manager.rawValue) reinstall -y \(names)"
+      case .zypper: "zypper --non-interactive install --force \(names)"
+      }
+    }
+    return "reinstall \(names)" + (command.map { " with `\($0)`" } ?? "")
+  }
+
   /// The missing system paths that the kubelet is configured to use.
   private var lostPaths: [String] {
     guard let facts, let recordedFacts, spec.roles.contains(.worker) else { return [] }

@@ -30,6 +30,8 @@ package struct HostEvidence: Sendable {
   package var joinFaults: [Failure] = []
   /// The last errors of each unit whose log a finding needs.
   package var logs: [String: [String]] = [:]
+  /// The errors of the steps that have just failed on the host.
+  package var failedSteps: [String] = []
   /// The host's facts now and at the last `up`.
   @Boxed package var facts: HostFacts?
   @Boxed package var recordedFacts: HostFacts?
@@ -89,9 +91,6 @@ package struct MemberEvidence: Sendable {
   var quota: Int
   /// The peer URLs of all members.
   package var peers: [String] = []
-  /// How many times the member has called fsync on its write-ahead log.
-  var syncs = 0
-  var slowSyncs = 0
 
   /// Prefers the quota in `metrics`, because the spec's quota may not be in effect yet.
   package init(metrics: [UInt8], quota: Int) {
@@ -104,8 +103,6 @@ package struct MemberEvidence: Sendable {
       }
     }
     self.quota = value("server_quota_backend_bytes").flatMap { $0 > 0 ? $0 : nil } ?? quota
-    syncs = value("disk_wal_fsync_duration_seconds_count") ?? 0
-    slowSyncs = syncs - (value(#"disk_wal_fsync_duration_seconds_bucket{le="0.128"}"#) ?? syncs)
   }
 
   package var usedPercent: Int { usedSize / max(1, quota / 100) }

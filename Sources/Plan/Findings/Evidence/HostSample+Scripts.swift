@@ -7,7 +7,9 @@ package import Values
 
 extension HostSample {
   private static let home: String = "home=/var/lib/kubewright\n"
-  private static let functions = home + Shell.library(PackageResources.sample_sh)
+  private static let functions: String =
+    home + Shell.library(PackageResources.sample_sh) + "\n"
+    + Shell.library(PackageResources.probes_sh)
 
   /// Returns the script; a service that takes longer than `limit` counts as unresponsive.
   package static func script(for host: HostSpec, in cluster: ClusterSpec, limit: Duration) -> String
@@ -20,7 +22,7 @@ extension HostSample {
       units.append(EtcdSnapshots.service)
       directories += ["/var/lib/etcd", HostSnapshot.directory]
       certificates += ["peer", "server"].map { "/etc/etcd/pki/\($0).crt" }
-      others.append("etcd_files \(HostSnapshot.directory)")
+      others += ["etcd_files \(HostSnapshot.directory)", "slow_syncs 5 && slow_syncs 1"]
     }
     if host.roles.contains(.controlPlane) {
       certificates += [
@@ -31,7 +33,12 @@ extension HostSample {
     if host.roles.contains(.worker) {
       directories += [
         "kubelet", host.runtime.engine == .crio ? "containers" : host.runtime.engine.rawValue,
+        "cni",
       ].map { "/var/lib/\($0)" }
+      let programs: [String] =
+        ["mount", "umount", "iptables", "iptables-save", "iptables-restore"]
+        + (host.runtime.engine == .crio ? [] : ["runc", "containerd-shim-runc-v2"])
+      others += ["try_mounts", Shell.command(["attempt", "programs", "try_programs"] + programs)]
       if cluster.manages(.podNetwork) {
         others += cluster.network.podCIDRs.all.map { "pod_routes \($0)" } + ["sandboxes"]
       }
@@ -41,16 +48,20 @@ extension HostSample {
         others += ["api_link", "dns_pods"]
       }
     }
-    let jobs =
-      units.map { Shell.command(["service", $0]) } + others + [
-        Shell.command(["disks"] + directories + ["/var/log", "/run"])
-      ]
+    directories += ["/var/log", "/run"]
+    let writes: [String] = directories.map { path in
+      Shell.command(["try_write", String(path.suffix(12)), path])
+    }
+    let jobs: [String] =
+      writes + units.map { Shell.command(["service", $0]) } + others
+      + [Shell.command(["disks"] + directories)]
     // The jobs run in parallel. Each writes short, whole lines, so that their output does not
     // interleave.
     return """
       \(functions)
       limit=\(limit.components.seconds)
       machine
+      find_stuck
       \(Shell.command(["certificates"] + certificates))
       \(jobs.map { "\($0) &\n" }.joined())wait
       \(RebootReason.script)

@@ -70,6 +70,7 @@ package struct HostSample: Sendable {
   /// The active units that have just started, excluding restarts after repeated failures.
   private(set) var youngUnits: Set<String> = []
   private(set) var drift: Drift = Drift()
+  private(set) var probes: HostProbes = HostProbes()
   private(set) var link: (server: String, reply: Reply)?
   /// A route or a rule that is missing.
   private(set) var networkGap: String?
@@ -151,7 +152,9 @@ package struct HostSample: Sendable {
       if !disks.contains(where: { $0.device == disk.device && $0.isWritable == disk.isWritable }) {
         disks.append(disk)
       }
-    default: drift.read(key, words)
+    default:
+      drift.read(key, words)
+      probes.read(key, words)
     }
   }
 }

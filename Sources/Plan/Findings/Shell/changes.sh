@@ -22,6 +22,11 @@ edited_files() {
   done
 }
 
+# host_settings: prints the newer files at the top of /etc, such as resolv.conf and hosts, which all services read.
+host_settings() {
+  find -L /etc -maxdepth 1 -type f -newer "$home" | grep -Ev '/(mtab|adjtime|ld\.so\.cache|\..*|.*-)$' | sed 's/^/edited /'
+}
+
 # drop_ins UNIT...: prints those that neither Kubewright nor a package has written.
 drop_ins() {
   for unit; do
@@ -48,6 +53,29 @@ packages() {
   } | sort -rn | head -n 100 | while read -r time name; do
     [ "$time" -le "$since" ] || printf 'package %s %s\n' $((now - time)) "$name"
   done
+}
+
+# lost_files: prints the programs and libraries that are gone from their packages. Images often lack some from the
+# start, so only directories count that have changed since the installation.
+lost_files() {
+  directories=$(find /bin /sbin /lib /lib64 /usr/bin /usr/sbin /usr/lib /usr/lib64 /usr/libexec -maxdepth 2 -type d \
+    -newer "$home/manifest" | grep '^[A-Za-z0-9/_-]*$' | sed 's,^/usr,,' | head -n 300 | tr '\n' '|')
+  [ -n "$directories" ] || return 0
+  files="(/usr)?(${directories%|})/[^/ ]*\$"
+  {
+    grep -HE "^$files" /var/lib/dpkg/info/*.list | sed 's,^[^:]*/,,; s/\(:[a-z0-9-]*\)\{0,1\}\.list:/ /'
+    timeout 5 rpm -qa --qf '[%{FILESTATES} %{=NAME} %{FILENAMES}\n]' | grep -E "^0 [^ ]* $files" | cut -c 3-
+  } | while read -r package path; do
+    [ -e "$path" ] || [ -L "$path" ] || printf 'lost %s %s\n' "$package" "$path"
+  done | head -n 20
+}
+
+# throttles UNIT...: prints the limits on the writes of these units, under cgroup v1 and v2.
+throttles() {
+  for group in '' $(printf '/system.slice/%s\n' '' "$@"); do
+    grep -HE '^[0-9:]* ([0-9]|.*w(bps|iops)=[0-9])' "/sys/fs/cgroup/blkio${group%/}"/blkio.throttle.write_*_device \
+      "/sys/fs/cgroup${group%/}/io.max"
+  done | sed 's/:/ /; s/^/throttle /'
 }
 
 # frozen: prints the stopped processes. One with a terminal is a job that its user has suspended.
@@ -86,9 +114,12 @@ network_state() {
 changes() {
   {
     edited_files | head -n 20
+    host_settings | head -n 20
     drop_ins "$@"
     sysctls
     packages
+    lost_files
+    throttles "$@"
     frozen
     # A newer systemd puts a bullet before the name, and systemd 197 lacks --plain.
     systemctl list-units --failed --no-legend --full | head -n 20 \

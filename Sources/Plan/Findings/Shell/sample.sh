@@ -238,12 +238,19 @@ with_origin() {
     END { for (i = 1; i <= NR; i++) print line[i] }'
 }
 
+# joined: klog continues an error of several lines after `=<`, and indents them.
+joined() {
+  awk 'open && sub(/^\t/, " ") { printf "%s", $0; next }
+    { printf "%s%s", (NR > 1 ? "\n" : ""), $0; open = /=<$/ }
+    END { print "" }'
+}
+
 # unit_log UNIT OPTION: the --unit of systemd 197 omits systemd's messages about the unit.
 unit_log() { journalctl "$2" --no-pager -q -o cat "_SYSTEMD_UNIT=$1" + _PID=1 "UNIT=$1" 2>/dev/null; }
 
 # errors UNIT: prints its last errors and exits of two minutes, or else its last lines.
 errors() {
-  log=$(unit_log "$1" --since=-2min | tail -n 5000 | with_origin)
+  log=$(unit_log "$1" --since=-2min | tail -n 5000 | joined | with_origin)
   error='^[EF][0-9]{4} |^(panic:|fatal error:|[Ee]rror[: ]|containerd:|.ALERT)| [CE] \| '
   error=$error'|level"?[=:]"?(error|fatal|panic)|Failed at step'
   if printf '%s\n' "$log" | grep -Eq "$error"; then

@@ -76,6 +76,7 @@ struct APIReader: Sendable {
       hasServers ? try await outcomes.ignoredDeployments(at: now) : []
     }
     async let waiting = optional { try await outcomes.waitingPods(on: running, at: now) }
+    async let overdue = optional { try await api.overduePods(at: now) }
     let others: [APIEvidence.Addon] = reading.take(
       "system Deployments",
       try await deployments
@@ -105,6 +106,9 @@ struct APIReader: Sendable {
       } else if hasServers {
         reading.api.ignoredPods.append(pod.name)
       }
+    }
+    for pod in reading.take("terminating pods", try await overdue) {
+      reading.api.overduePods[pod.node, default: []].append(pod.title)
     }
     let reported: PodReader.Warnings =
       reading.take("events", try await warnings).first ?? PodReader.Warnings()

@@ -10,7 +10,7 @@ import Platform
 import Spec
 import Values
 
-/// Collects the evidence for a diagnosis; it only reads, and skips anything that does not answer.
+/// Collects the evidence for a diagnosis; it changes nothing, and skips anything that does not answer.
 package struct EvidenceReader: Sendable {
   let stateReader: StateReader
   let limit: Duration

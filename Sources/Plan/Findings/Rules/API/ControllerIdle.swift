@@ -21,7 +21,7 @@ enum ControllerIdle: Rule {
         "\(binary) does not \(what) \(objects.brief)",
         repair: Remedies.up + ", which restores its files",
         remedies: servers.map { "on \($0), run `systemctl restart \(binary)`" }
-          + [Remedies.log(of: binary, on: servers.count == 1 ? servers[0] : "HOST")]
+          + Remedies.logs(ofServer: binary, in: evidence)
       )
     }
   }

@@ -20,9 +20,7 @@ enum LeaderMissing: Rule {
         "no \(binary) is the leader",
         evidence: ["its lease was renewed \(now - renewal) s ago"],
         repair: Remedies.up + ", which restores its credentials",
-        remedies: [
-          Remedies.log(of: binary, on: "HOST")
-        ]
+        remedies: Remedies.logs(ofServer: binary, in: evidence)
       )
     }
   }

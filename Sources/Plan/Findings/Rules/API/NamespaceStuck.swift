@@ -13,7 +13,7 @@ enum NamespaceStuck: Rule {
         evidence: namespace.messages,
         remedies: [
           "start the controller that these finalizers wait for",
-          "remove the finalizers with `kubectl edit`; this skips their cleanup",
+          "remove the finalizers from the remaining objects; this skips their cleanup",
         ]
       )
     }

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Spec
 import Values
 
 /// A component runs and may hold its lease, but the API denies its requests.
@@ -10,12 +9,6 @@ enum PermissionsMissing: Rule {
   static func findings(in evidence: Evidence) -> [Finding] {
     let missing: [Permission] = evidence.api.value?.missingPermissions ?? []
     guard !missing.isEmpty else { return [] }
-    let server: String = evidence.hosts.first { $0.server.value != nil }?.name ?? "a control plane"
-    let restart: String =
-      "on \(server), run `systemctl restart kube-apiserver`, which creates the built-in roles and "
-      + "bindings again"
-    // Only CoreDNS's role is applied by `up`; the others are built into the API server.
-    let isBuiltIn: Bool = missing.contains { $0.component != "coredns" }
     return [
       Finding(
         .broken,
@@ -26,7 +19,7 @@ enum PermissionsMissing: Rule {
         },
         explains: [.scheduling] + LeaderMissing.binaries.map { .leader(binary: $0) },
         repair: Remedies.up + ", which restores missing roles and bindings",
-        remedies: [isBuiltIn ? restart : nil]
+        remedies: []
       )
     ]
   }

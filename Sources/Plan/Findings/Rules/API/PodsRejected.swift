@@ -14,9 +14,8 @@ enum PodsRejected: Rule {
         evidence: [why],
         remedies: [
           "a webhook fails or does not respond; repair its pods or its certificate, or delete it: "
-            + "`kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations`",
-          Remedies.log(of: "kube-apiserver", on: "HOST"),
-        ]
+            + "`kubectl get mutatingwebhookconfigurations,validatingwebhookconfigurations`"
+        ] + Remedies.logs(ofServer: "kube-apiserver", in: evidence)
       )
     ]
   }

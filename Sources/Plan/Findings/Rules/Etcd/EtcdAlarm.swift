@@ -17,11 +17,12 @@ enum EtcdAlarm: Rule {
     let disarm: String =
       (unknown.isEmpty ? "" : supply)
       + "\(Remedies.up), which compares the members and disarms the alarm"
-    let choose: [String?] = [
-      "no majority has the same data; if a member does not answer, start it",
-      "continue with the data of a member that you trust: `kubewright restore --from HOST`",
-      "restore a snapshot or a backup from before the alarm",
-    ]
+    let choose: [String] =
+      ["no majority has the same data; if a member does not answer, start it"]
+      + alarmed.map {
+        "if you trust the data of \($0.name): `kubewright restore --from \($0.name)`"
+      }
+      + ["restore a snapshot or a backup from before the alarm"]
     return [
       Finding(
         .broken,

@@ -1,23 +1,34 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// A disk is so slow that its member misses heartbeats, which come every 100 ms.
+/// A member's disk is slow now: etcd logs each sync that takes over a second.
 enum EtcdSlow: HostRule {
   static let name = "etcd-slow"
 
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    guard let member = host.member.value, member.syncs >= 100, member.slowSyncs > member.syncs / 10
-    else { return [] }
+    guard let recent = sample.probes.slowSyncs[5], recent.count >= 3 else { return [] }
+    let lastMinute: Int = sample.probes.slowSyncs[1]?.totalSeconds ?? 0
+    let isSilent: Bool =
+      host.member.error != nil || evidence.api.error != nil
+      || evidence.hosts.contains { $0.server.error != nil }
+      || !LeaderMissing.findings(in: evidence).isEmpty
+    // A few slow syncs explain no outage, and a member that has stopped has another fault.
+    let isBroken: Bool = host.runs("etcd") == true && lastMinute >= (isSilent ? 10 : 30)
     return [
       Finding(
-        .advice,
+        isBroken ? .broken : .advice,
         host.etcd,
         "etcd's disk is slow",
         evidence: [
-          "\(member.slowSyncs) of \(member.syncs) writes since its start took over 128 ms"
+          "\(recent.count) syncs took over a second in the last 5 minutes, and up to "
+            + "\(recent.longestSeconds) s",
+          "etcd has waited \(lastMinute) s for them in the last minute",
         ],
-        remedies: ["move other work off that disk, or give /var/lib/etcd a dedicated SSD"]
+        remedies: [
+          host.changes.throttleRemedy,
+          "move other work off that disk, or give /var/lib/etcd a dedicated SSD",
+        ]
       )
     ]
   }

@@ -6,7 +6,7 @@ import Values
 enum ClockSkew: Rule {
   static let name = "clock-wrong"
   private static let limit = 60
-  private static let remedy = "set it with `chronyc makestep`, or with `timedatectl set-ntp true`"
+  private static let remedy = "synchronize it with NTP, such as with chrony or systemd-timesyncd"
 
   private static func text(_ seconds: Int) -> String {
     "\(abs(seconds)) s \(seconds > 0 ? "ahead of" : "behind")"

@@ -17,7 +17,7 @@ enum ConntrackFull: HostRule {
         .machine(host.name, what: key),
         "tracks \(count) of at most \(limit) connections",
         remedies: [
-          "on the host, run `sysctl -w \(key)=\(limit * 2)`; `conntrack -L` shows who opens them"
+          "raise the sysctl \(key) to \(limit * 2), or stop the pods that open the connections"
         ]
       )
     ]

@@ -6,6 +6,11 @@ import Values
 enum DiskFull: HostRule {
   static let name = "disk-full"
 
+  static func remedy(below root: String, isInodes: Bool = false) -> String {
+    let search = "du -x \(isInodes ? "--inodes" : "-m") -d 3 \(Shell.quote(root)) | sort -n | tail"
+    return "enlarge it, or delete files that you do not need; begin with `\(search)`"
+  }
+
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
@@ -17,8 +22,6 @@ enum DiskFull: HostRule {
       guard free < (evicts ? 15 : 10) else { return nil }
       let isInodes = disk.freeInodePercent < disk.freePercent
       let isFull = isInodes ? disk.freeInodes < 16 : disk.freeMiB < 64 && free < 1
-      let root: String = Shell.quote(sample.roots[disk.device] ?? disk.path)
-      let search = "du -x \(isInodes ? "--inodes" : "-m") -d 3 \(root) | sort -n | tail"
       return Finding(
         isFull || evicts ? .broken : .advice,
         .machine(host.name, what: disk.path),
@@ -26,7 +29,7 @@ enum DiskFull: HostRule {
         evidence: [isInodes ? "\(disk.freeInodes) inodes are free" : "\(disk.freeMiB) MiB are free"]
           + (evicts ? ["the node has DiskPressure, and evicts pods"] : []),
         explains: [pressure] + (isFull ? [.host(host.name)] : []),
-        remedies: ["enlarge it, or delete files that you do not need; begin with `\(search)`"]
+        remedies: [remedy(below: sample.roots[disk.device] ?? disk.path, isInodes: isInodes)]
       )
     }
     guard full.isEmpty else { return full }

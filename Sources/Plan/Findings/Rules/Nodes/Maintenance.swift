@@ -64,7 +64,7 @@ enum PatchesWaiting: Rule {
       "no source tells the service the newest patch of Kubernetes "
       + "\(evidence.cluster.kubernetes.version.minor)"
     let remedy: String =
-      "check that the service reaches the source of the kubelet, which must be `published` or a mirror"
+      "check that the service reaches the source of the kubelet, which must be 'published' or a mirror"
     return findings + [Finding(.advice, .object(title: what), what, remedies: [remedy])]
   }
 }

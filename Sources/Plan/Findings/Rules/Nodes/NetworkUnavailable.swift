@@ -1,5 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
+import Values
+
 /// The pod network reports that it is unavailable on a node that is still Ready.
 enum NetworkUnavailable: HostRule {
   static let name: String = "network-unavailable"
@@ -8,6 +11,9 @@ enum NetworkUnavailable: HostRule {
     -> [Finding]
   {
     guard let why = host.node?.networkError else { return [] }
+    let node: String = host.facts?.nodeName ?? host.name
+    let patch: String =
+      #"{"status":{"conditions":[{"type":"NetworkUnavailable","$patch":"delete"}]}}"#
     return [
       Finding(
         .broken,
@@ -16,9 +22,9 @@ enum NetworkUnavailable: HostRule {
         evidence: [why],
         remedies: [
           "repair the pod network's pod there: "
-            + "`kubectl get pods -A --field-selector spec.nodeName=\(host.name)`",
+            + "`kubectl get pods -A --field-selector spec.nodeName=\(node)`",
           "if a previous pod network has left the condition, remove it with "
-            + "`kubectl edit node \(host.name) --subresource status`",
+            + "`kubectl patch node \(node) --subresource status -p \(Shell.quote(patch))`",
         ]
       )
     ]

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
 import Spec
 
 /// A run has left a node cordoned, or all nodes are.
@@ -14,7 +15,7 @@ enum NodeCordoned: Rule {
       let remedy =
         cordon == .byRun
         ? "finish the run that has drained it, or \(Remedies.up)"
-        : "run `kubectl uncordon \(host.name)`"
+        : "run `kubectl uncordon \(host.facts?.nodeName ?? host.name)`"
       return Finding(
         .advice,
         .node(host.name),
