@@ -3,13 +3,14 @@
 
 import json
 import shlex
+from collections.abc import Callable
+from contextlib import nullcontext
 from dataclasses import dataclass, field
 
-HOSTS = ["node-1", "node-2", "node-3"]
-WORKERS = HOSTS[1:]
+from fault_lab import HOSTS, SERVICES, WORKERS
+
 # Only workers have pods, so most faults in the network of node-1 change nothing.
 MOSTLY_WORKERS = HOSTS + 3 * WORKERS
-SERVICES = "containerd kubelet kube-proxy kube-scheduler kube-controller-manager kube-apiserver etcd"
 
 
 @dataclass
@@ -24,7 +25,25 @@ class Fault:
     # Whether the fault touches nothing that the cluster uses.
     outside: bool = False
     # The objects that `undo` creates again.
-    objects: str | None = None
+    objects: str = ""
+    # A regular expression for the damaged thing. If there is one, the host alone does not locate the fault.
+    cause: str | None = None
+    # A regular expression for what has happened to it, which the finding's title must match.
+    damage: str = ""
+    # A regular expression for a remedy that asks for work that no command does.
+    by_hand: str | None = None
+    # Returns a context for a part of the fault that this machine keeps up.
+    hold: Callable = nullcontext
+    # Whether the host cannot use its disk, so that `up` cannot succeed.
+    on_disk: bool = False
+    # Whether only a boot, which mounts the disk again, ends the fault.
+    needs_power_cycle: bool = False
+    # Whether the cluster can stay damaged after `undo`, even if it has passed the probe.
+    has_aftermath: bool = False
+    # Other hosts that get the same scripts.
+    more_hosts: list = field(default_factory=list)
+    # Arguments of kubectl, for after each script.
+    then: str | None = None
 
 
 def file(rng, lab):
@@ -66,7 +85,7 @@ def api_object(rng, lab):
         ["clusterrolebindings", "clusterroles", "rolebindings", "roles", "serviceaccounts", "configmaps", "services"]
         + ["deployments", "endpointslices", "leases", "nodes", "servicecidrs", "priorityclasses"]
     )
-    items = json.loads(lab.kubectl(f"get {kind} -n kube-system -o json"))["items"]
+    items = json.loads(lab.kubectl(f"get {kind} -n kube-system -o json").stdout)["items"]
     items.sort(key=lambda item: item["metadata"]["name"])
     # A label selector or a loop with a mistake deletes many.
     items = rng.sample(items, rng.choice([1, max(1, len(items) // 4), len(items)]))
@@ -82,7 +101,7 @@ def api_object(rng, lab):
 
 def destination(rng, lab):
     """Returns a network, and whether the cluster does not use it."""
-    subnets = lab.kubectl("get nodes -o jsonpath={.items[*].spec.podCIDR}").split()
+    subnets = lab.kubectl("get nodes -o jsonpath={.items[*].spec.podCIDR}").stdout.split()
     used = subnets + ["10.244.0.0/16", "10.96.0.0/12"] + [f"{lab.network}.{number}/32" for number in (11, 12, 13)]
     chosen = rng.choice(used + ["198.51.100.0/24", "203.0.113.0/24"])
     return chosen, chosen not in used
@@ -147,9 +166,10 @@ def fill_disk(rng, lab):
     percent = rng.choice([50, 97, 100])
     size = f'$(($(stat -f -c "(%a - %b * {100 - percent} / 100) * %S" /var/lib)))'
     inject = f"findmnt -n -o SOURCE /var/lib | grep -q /dev/loop && mkdir /var/lib/filler && fallocate -l {size} /var/lib/filler/a"
-    return Fault(
-        f"fill /var/lib to {percent} %", rng.choice(HOSTS), inject, "rm -rf /var/lib/filler", outside=percent == 50
-    )
+    title, undo = f"fill /var/lib to {percent} %", "rm -rf /var/lib/filler"
+    # The kubelet looks at its disk every 10 s. Its reaction must not count for the next fault.
+    inject += "; sleep 15"
+    return Fault(title, rng.choice(HOSTS), inject, undo, outside=percent == 50, has_aftermath=percent > 50)
 
 
 def freeze(rng, lab):

@@ -1,151 +1,56 @@
 # SPDX-License-Identifier: Apache-2.0
-"""Injects seeded faults into a lab cluster, follows the advice of `status`, and writes score.json."""
+"""Injects seeded faults into a lab cluster, follows the advice of `status`, and writes score.json.
+
+The header of the scenario random-faults has the rules of the score.
+"""
 
 import json
 import random
 import re
 import shlex
-import shutil
-import subprocess
 import sys
 import time
 from collections import Counter
-from pathlib import Path
+from contextlib import ExitStack
 
-from fault_classes import CLASSES, HOSTS, WORKERS
+import fault_classes
+import machine_faults
+from fault_lab import HOSTS, PROBE_SECONDS, SERVICES, WORKERS, Lab, Probe
+from opened_files import opened_files
 
-# A healthy lab passes the probe in under 15 s.
-PROBE_SECONDS = 40
 MOST_REMEDIES = 4
-# These commands only read, or need a decision that the advice leaves to the user.
+# No further remedy starts after this time.
+ADVICE_SECONDS = 150
+# These commands only read, need a decision that the advice leaves to the user, or would reach this machine's kernel.
 NOT_FOLLOWED = re.compile(
-    r"kubewright (logs|verify|status|plan|support-bundle|reset|restore)|kubectl (get|logs|describe|edit)|\b(HOST|BACKUP)\b"
+    r"kubewright (logs|verify|status|plan|support-bundle|reset|restore)|kubectl (get|logs|describe|edit)"
+    r"|^(dmesg|journalctl|ss|ps|df|findmnt|iostat|smartctl|systemctl (status|list-jobs))\b[^;&]*$|^(?!reboot)\S+$"
+    r"|\b(HOST|BACKUP)\b|sysrq|/proc/sys/(?!net/)"
 )
+COUNTS = "breaking ofMachine detected located repaired repairedByHand passing outside falseAlarms lingering"
 
 
-class Lab:
-    def __init__(self, binary, kubectl, work, name, network):
-        self.binary, self.kubectl_binary, self.work, self.name, self.network = (
-            binary,
-            kubectl,
-            Path(work),
-            name,
-            network,
-        )
-        self.state = self.work / ".kubewright" / name
-        self.probes = 0
+def say(text, depth=1):
+    print("".join(f"{'   ' * depth}{line}\n" for line in text.splitlines()), end="", flush=True)
 
-    @staticmethod
-    def run(words, text="", seconds=240):
-        try:
-            return subprocess.run(words, input=text, capture_output=True, text=True, timeout=seconds, check=False)
-        except subprocess.TimeoutExpired:
-            return subprocess.CompletedProcess(words, 124, "", "timeout")
 
-    def lab(self, verb, *words):
-        return self.run([self.binary, "lab", verb, "-f", self.work / "topology.yaml", *words], seconds=120)
+def show(findings):
+    for finding in findings:
+        say(f"{finding['severity']} {finding['rule']} {finding.get('host', '')}: {finding['what']}", 2)
+        for line in finding["evidence"] + [f"-> {remedy}" for remedy in finding["remedies"]]:
+            say(line, 3)
 
-    def on(self, host, script):
-        return self.lab("exec", host, "--", "sh", "-c", script).stdout
 
-    def kubewright(self, words):
-        extra = ["--yes", "--no-verify", "--timeout", "60"] if words[0] == "up" else []
-        return self.run([self.binary, *words, "-f", self.work / "cluster.yaml", *extra])
-
-    def kubectl(self, arguments, text=""):
-        options = [
-            "--kubeconfig",
-            self.state / "admin.conf",
-            "--cache-dir",
-            self.work / "kubectl",
-            "--request-timeout",
-            "8s",
-        ]
-        return self.run([self.kubectl_binary, *options, *shlex.split(arguments)], text, 30).stdout
-
-    def create(self):
-        """The workers have disks for the kubelet and the runtime, as the manual recommends."""
-        self.lab("down")
-        shutil.rmtree(self.state, ignore_errors=True)
-        self.lab("up", "--yes").check_returncode()
-        known = (self.work / ".kubewright/lab" / self.name / "known_hosts").read_text().splitlines()
-        keys = iter(line.split(" ", 1)[1] for line in known)
-        spec = self.work / "cluster.yaml"
-        spec.write_text(re.sub(r"ssh-ed25519\s+[A-Za-z0-9+/=]+", lambda _: next(keys), spec.read_text()))
-        for host in WORKERS:
-            self.on(
-                host,
-                """systemctl stop containerd
-                for name in kubelet containerd; do
-                  mkdir -p /var/lib/disks/$name /var/lib/$name
-                  echo "/var/lib/disks/$name /var/lib/$name none bind,nofail 0 0" >>/etc/fstab
-                done
-                systemctl daemon-reload; mount -a; systemctl start containerd""",
-            )
-        result = self.kubewright(["up"])
-        if result.returncode != 0 or not self.works():
-            sys.exit(f"cannot create a cluster that passes the probe:\n{result.stderr}")
-
-    def works(self):
-        """A new Deployment on each node must reach the Services of all of them by name. It stays until the next probe."""
-        self.kubectl("delete namespaces -l probe --wait=false")
-        self.probes += 1
-        namespace = f"probe-{self.probes}"
-        script = (
-            "export PATH=/tmp/bin; b=/bin/busybox; $b mkdir -p /tmp/www; cd /tmp/www; echo >page; $b httpd -p 8080; "
-        )
-        for node in WORKERS:
-            script += f"until $b timeout 2 $b wget -q -O /dev/null http://{node}/page; do $b sleep 0.5; done; "
-        container = {
-            "name": "main",
-            "image": "kubewright.local/busybox:1",
-            "imagePullPolicy": "Never",
-            "command": ["/bin/busybox", "sh", "-c", script + "echo >ok; exec $b sleep 9999"],
-            "readinessProbe": {"httpGet": {"path": "/ok", "port": 8080}, "periodSeconds": 1},
-        }
-        labels = {"probe": "", "pod-security.kubernetes.io/enforce": "privileged"}
-        items = [{"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": namespace, "labels": labels}}]
-        for node in WORKERS:
-            metadata, app = {"name": node, "namespace": namespace}, {"app": node}
-            pod = {
-                "nodeSelector": {"kubernetes.io/hostname": node},
-                "terminationGracePeriodSeconds": 0,
-                "containers": [container],
-            }
-            deployment = {"selector": {"matchLabels": app}, "template": {"metadata": {"labels": app}, "spec": pod}}
-            service = {"selector": app, "publishNotReadyAddresses": True, "ports": [{"port": 80, "targetPort": 8080}]}
-            items.append({"apiVersion": "v1", "kind": "Service", "metadata": metadata, "spec": service})
-            items.append({"apiVersion": "apps/v1", "kind": "Deployment", "metadata": metadata, "spec": deployment})
-        text, created, end = (
-            json.dumps({"apiVersion": "v1", "kind": "List", "items": items}),
-            0,
-            time.monotonic() + PROBE_SECONDS,
-        )
-        while time.monotonic() < end:
-            if created < len(items):
-                created += len(self.kubectl("create -f - -o name", text).split())
-            if self.kubectl(
-                f"get deployments -n {namespace} -o jsonpath={{.items[*].status.readyReplicas}}"
-            ).split() == ["1"] * len(WORKERS):
-                return True
-            time.sleep(1.5)
-        return False
-
-    def status(self):
-        """Returns the exit code, and the broken findings. While a service starts, the advice is to wait a minute."""
-        end = time.monotonic() + 60
-        while True:
-            result = self.kubewright(["status", "--findings", "-o", "json"])
-            if result.returncode != 0 or "service-starting" not in result.stdout or time.monotonic() > end:
-                break
-            time.sleep(5)
-        return result.returncode, [
-            finding for finding in json.loads(result.stdout or "[]") if finding["severity"] == "broken"
-        ]
+def broken(findings):
+    return [finding for finding in findings if finding["severity"] == "broken"]
 
 
 def is_located(fault, finding):
     text = " ".join([finding["what"], *finding["evidence"]])
+    if fault.cause:
+        hosts = {finding["host"]} if finding.get("host") else {host for host in HOSTS if host in text}
+        has_host = bool(hosts) and hosts <= {fault.host, *fault.more_hosts}
+        return has_host and bool(re.search(fault.cause, text) and re.search(fault.damage, finding["what"]))
     if finding.get("host"):
         return (
             finding["host"] == fault.host
@@ -159,100 +64,182 @@ def is_located(fault, finding):
     )
 
 
-def follow(lab, findings):
-    """Runs the commands of the remedies in their order, with a new `status` after each remedy."""
-    tried = []
-    while len(tried) < MOST_REMEDIES:
-        remedies = [
-            (next(iter(re.findall(r"^on (node-\d)", remedy)), finding.get("host")), commands)
-            for finding in findings
-            for remedy in finding["remedies"]
-            if (
-                commands := [
-                    command for command in re.findall(r"`([^`]+)`", remedy) if not NOT_FOLLOWED.search(command)
-                ]
-            )
-        ]
-        remedy = next((remedy for remedy in remedies if remedy not in tried), None)
-        if remedy is None:
-            # After an outage of the API, its clients may pause for a minute before they connect again.
-            return bool(tried) and lab.works()
-        tried.append(remedy)
-        host, commands = remedy
-        for command in commands:
-            print(f"     follow{f' on {host}' if host else ''}: {command[:150]}", flush=True)
-            words = shlex.split(command)
-            if words[0] == "kubewright":
-                result = lab.kubewright(words[1:])
-                if result.returncode != 0:
-                    print("       " + "\n       ".join(result.stderr.splitlines()[-8:]), flush=True)
-            elif words[0] == "kubectl":
-                lab.kubectl(shlex.join(words[1:]))
-            elif host and "/var/lib/filler" in lab.on(host, command):
-                # The user deletes the large directory that the command has shown.
-                lab.on(host, "rm -rf /var/lib/filler")
-        if lab.works():
-            return True
-        findings = lab.status()[1]
-    return False
+class Injection:
+    """A fault in the lab."""
+
+    def __init__(self, lab, fault, held):
+        self.lab, self.fault, self.held, self.is_undone = lab, fault, held, False
+        held.enter_context(fault.hold())
+        self.apply(fault.inject)
+
+    def apply(self, script):
+        lab, fault = self.lab, self.fault
+        if fault.host is None:
+            lab.kubectl(script, fault.objects)
+        elif script != ":":
+            for host in [fault.host, *fault.more_hosts]:
+                lab.on(host, script)
+        if fault.then:
+            lab.kubectl(fault.then)
+
+    def undo(self):
+        if not self.is_undone:
+            self.is_undone = True
+            self.held.close()
+            if self.fault.needs_power_cycle and self.lab.shell(self.fault.host, "touch /var/lib").returncode != 0:
+                self.lab.cycle_power(self.fault.host)
+            self.apply(self.fault.undo)
+
+    def execute(self, host, command):
+        lab, words = self.lab, shlex.split(command)
+        if words[0] in ("kubewright", "kubectl") and " && " in command:
+            first, rest = command.split(" && ", 1)
+            result = self.execute(host, first)
+            return self.execute(host, rest) if result.returncode == 0 else result
+        if words[0] == "kubewright":
+            return lab.kubewright(words[1:])
+        if words[0] == "kubectl":
+            return lab.kubectl(shlex.join(words[1:]))
+        result = lab.shell(host, command)
+        if "/var/lib/filler" in result.stdout:
+            # The user deletes the large directory that the command has shown.
+            lab.on(host, "rm -rf /var/lib/filler")
+        return result
+
+    def run(self, host, command):
+        """Returns whether the command succeeds."""
+        say(f"follow{f' on {host}' if host else ''}: {command}")
+        if not host and not command.startswith(("kubewright ", "kubectl ")):
+            say("the remedy names no host", 2)
+            return False
+        result = self.execute(host, command)
+        if result.returncode != 0:
+            say("\n".join([f"exit code {result.returncode}", *result.stderr.splitlines()[-12:]]), 2)
+        return result.returncode == 0
 
 
-def apply(lab, fault, script):
-    return lab.on(fault.host, script) if fault.host else lab.kubectl(script, fault.objects)
+def steps(injection, findings):
+    """Yields what a user can do, in the order of the advice: a host and commands, or None for the work by hand."""
+    fault = injection.fault
+    for finding in findings:
+        for remedy in finding["remedies"]:
+            host = next(iter(re.findall(r"\bon (node-\d)", remedy)), finding.get("host"))
+            commands = [command for command in re.findall(r"`([^`]+)`", remedy) if not NOT_FOLLOWED.search(command)]
+            is_asked = fault.by_hand and is_located(fault, finding) and re.search(fault.by_hand, remedy, re.DOTALL)
+            if commands:
+                yield host, commands, injection.is_undone
+            if is_asked and not injection.is_undone:
+                yield None
+
+
+def follow(injection, findings):
+    """Follows the remedies in their order, with a new `status` after each. Returns the count that a repair adds to."""
+    lab, tried, result, end = injection.lab, [], "repaired", time.monotonic() + ADVICE_SECONDS
+    has_acted = False
+    while len(tried) < MOST_REMEDIES and time.monotonic() < end:
+        untried = [step for step in steps(injection, findings) if step not in tried]
+        if not untried:
+            break
+        tried.append(step := untried[0])
+        if step is None:
+            say("follow by hand: the lab undoes the fault")
+            injection.undo()
+            result, succeeded = "repairedByHand", True
+        elif injection.fault.on_disk and not has_acted and all(text.startswith("kubewright up") for text in step[1]):
+            say(f"cannot work on this disk: {'; '.join(step[1])}")
+            continue
+        else:
+            outcomes = [injection.run(step[0], command) for command in step[1]]
+            succeeded = any(outcomes)
+        has_acted = True
+        if Probe(lab).passes(PROBE_SECONDS if succeeded else PROBE_SECONDS / 3):
+            return result
+        findings = broken(lab.status()[1])
+        show(findings[:2])
+    # After an outage of the API, its clients may pause for a minute before they connect again.
+    return result if has_acted and lab.works() else None
+
+
+def recover(lab, fault, works):
+    """Makes the cluster pass both the probe and `status`, by ever slower means. Returns whether findings lingered."""
+    hosts = [fault.host, *fault.more_hosts] if fault.host else HOSTS
+    restart = f"""systemctl reset-failed
+        for unit in {SERVICES}; do systemctl -q is-enabled $unit && systemctl restart --no-block $unit; done"""
+    means = {
+        "nothing": lambda: None,
+        "up": lambda: lab.kubewright(["up"]),
+        "restarts": lambda: [lab.on(host, restart) for host in hosts],
+    }
+    if fault.host in WORKERS:
+        means["a rebuild"] = lambda: (lab.cycle_power(fault.host), lab.kubewright(["up", "--rebuild", fault.host]))
+    lingered = False
+    for name, act in means.items():
+        if name != "nothing":
+            say(f"recovering with {name}")
+        act()
+        if works and name == "nothing" or lab.works():
+            code, findings = lab.status()
+            if code == 0:
+                return lingered
+            lingered = True
+            say("the probe passes, but `status` still says:")
+            show(broken(findings)[:2])
+    say("creating the cluster again")
+    lab.create()
+    return lingered
+
+
+def judge(injection):
+    """Returns the counts that the fault adds to."""
+    lab, fault, probe = injection.lab, injection.fault, Probe(injection.lab)
+    # The probe's last seconds pass while `status` runs.
+    if probe.passes(PROBE_SECONDS - 5):
+        return {"passing": True, "outside": fault.outside, "falseAlarms": fault.outside and lab.status()[0] != 0}
+    start = time.monotonic()
+    code, findings = lab.status()
+    say(f"`status` exits with {code} after {time.monotonic() - start:.0f} s")
+    show(findings)
+    if probe.passes():
+        return {"passing": True, "outside": fault.outside, "falseAlarms": fault.outside and code != 0}
+    say(f"the probe fails: {', '.join(probe.waiting)}")
+    located = any(is_located(fault, first) for first in broken(findings)[:1])
+    results = {"breaking": True, "ofMachine": bool(fault.cause), "detected": code == 1, "located": located}
+    repair = follow(injection, broken(findings))
+    return results | ({repair: True} if repair else {})
 
 
 def try_fault(lab, fault, score):
-    print(f"== {fault.host or 'API'}: {fault.title}", flush=True)
-    apply(lab, fault, fault.inject)
-    works = lab.works()
-    code, findings = lab.status()
-    for finding in findings[:2]:
-        print(f"     {finding['rule']} {finding.get('host', '')}: {finding['what']}", flush=True)
-        print("".join(f"       {line}\n" for line in finding["evidence"]), end="")
-    if works:
-        # The probe does not use everything: without their controller, only Jobs are broken.
-        results = {
-            "passing": True,
-            "outside": fault.outside,
-            "falseAlarms" if fault.outside else "otherAlarms": code != 0,
-        }
-    else:
-        results = {
-            "breaking": True,
-            "detected": code == 1,
-            "located": any(is_located(fault, first) for first in findings[:1]),
-        }
-        results["repaired"] = follow(lab, findings)
-    score.update({key: int(value) for key, value in results.items()})
-    print(f"   {', '.join(key for key, value in results.items() if value)}", flush=True)
-    # Stale files would damage a repaired host.
-    if not results.get("repaired") or not fault.undo.startswith("tar"):
-        apply(lab, fault, fault.undo)
-    # Only the undo of a file restarts services.
-    if works and code == 0 and not fault.undo.startswith("tar"):
-        return
-    if (
-        not (results.get("repaired") or lab.works())
-        or lab.status()[0] != 0
-        and (lab.kubewright(["up"]).returncode != 0 or lab.status()[0] != 0)
-    ):
-        print("   creating the cluster again", flush=True)
-        lab.create()
+    say(f"== {fault.host or 'API'}: {fault.title}", 0)
+    with ExitStack() as held:
+        injection = Injection(lab, fault, held)
+        results = judge(injection)
+        score.update({key: int(value) for key, value in results.items()})
+        (lab.work / "score.json").write_text(json.dumps(score))
+        say(f"result: {', '.join(key for key, value in results.items() if value)}")
+        repaired, restores_files = "repaired" in results or "repairedByHand" in results, fault.undo.startswith("tar")
+        # Stale files would damage a repaired host.
+        if not (repaired and restores_files):
+            injection.undo()
+    if "breaking" in results or restores_files or fault.then or fault.needs_power_cycle or fault.has_aftermath:
+        score["lingering"] += recover(lab, fault, works=repaired and not fault.then)
+    elif "restart" in fault.undo and not lab.works():
+        recover(lab, fault, works=False)
 
 
 def main():
     lab, seed, count = Lab(*sys.argv[1:6]), int(sys.argv[6]), int(sys.argv[7])
-    score = Counter(
-        dict.fromkeys(
-            ["breaking", "detected", "located", "repaired", "passing", "outside", "falseAlarms", "otherAlarms"], 0
-        )
-    )
+    score, draws = Counter(dict.fromkeys(COUNTS.split(), 0)), 0
     lab.create()
+    lab.opened = opened_files(lab)
+    say(f"{time.strftime('%T')} opened files: {json.dumps({host: len(lab.opened[host]) for host in HOSTS})}")
     while score["breaking"] < count:
-        rng = random.Random(f"{seed}/{score['breaking'] + score['passing']}")
-        try_fault(lab, rng.choice(CLASSES)(rng, lab), score)
-        (lab.work / "score.json").write_text(json.dumps(score))
-        print(f"   {time.strftime('%T')} {json.dumps(score)}", flush=True)
+        rng, draws = random.Random(f"{seed}/{draws}"), draws + 1
+        # At least half of the faults that break the cluster are those of the machine.
+        others = fault_classes.CLASSES if 2 * score["ofMachine"] > score["breaking"] else []
+        if fault := rng.choice(machine_faults.CLASSES + others)(rng, lab):
+            try_fault(lab, fault, score)
+            say(f"{time.strftime('%T')} {json.dumps(score)}")
+    (lab.work / "score.json").write_text(json.dumps(score))
 
 
 if __name__ == "__main__":
