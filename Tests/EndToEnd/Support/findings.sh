@@ -6,7 +6,7 @@
 kubewright() {
   case "$1 ${2-}" in
     up\ *) set -- "$@" --yes --no-verify ;;
-    restore\ * | 'etcd defragment') set -- "$@" --yes ;;
+    restore\ * | reboot\ * | 'etcd defragment') set -- "$@" --yes ;;
   esac
   run "$@"
 }
@@ -29,10 +29,12 @@ soon() {
   done
 }
 
-# follow [NUMBER]: runs the commands in a remedy of the first finding.
+# The commands of a remedy, which may itself be a command of kubectl.
+commands_of='(select(startswith("kubectl ")) // match("`([^`]+)`"; "g").captures[0].string)'
+
+# follow [NUMBER]: runs the commands in a remedy of the first finding. remedies.txt says where each rule's are run.
 follow() {
-  satisfies -r ".[0].remedies[${1:-0}] | match(\"\`([^\`]+)\`\"; \"g\").captures[0].string" "$work/findings.json" \
-    >"$work/commands" || return 1
+  satisfies -r ".[0].remedies[${1:-0}] | $commands_of" "$work/findings.json" >"$work/commands" || return 1
   place=$(jq -r ".[0] | (.remedies[${1:-0}] | capture(\"^on (?<host>node-[0-9]+),\")) // . | .host" "$work/findings.json")
   while read -r command; do
     case $command in
@@ -40,6 +42,13 @@ follow() {
       *) on "$place" sh -c "$command" ;;
     esac </dev/null || return 1
   done <"$work/commands"
+}
+
+# follow_all: runs the commands in all remedies of the first finding, except the last resorts that any finding may have.
+follow_all() {
+  numbers=$(satisfies ".[0].remedies | to_entries[] | select(.value | [$commands_of] != []
+    and (test(\"--rebuild|last resort|support-bundle|BACKUP\") | not)).key" "$work/findings.json") || return 1
+  for remedy in $numbers; do follow "$remedy" || return 1; done
 }
 
 # says TEXT: a remedy of the first finding asks for what the scenario then does by hand.
