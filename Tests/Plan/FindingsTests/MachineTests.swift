@@ -65,6 +65,13 @@ struct MachineTests {
     }
   }
 
+  @Test(arguments: [true, false]) func afterAnEvictionTheImagesAreLoadedAgain(evicts: Bool) {
+    var fixture = ClusterFixture()
+    fixture.say("b", "disk /x 1 rw 4096 100 4 0 0")
+    if evicts { fixture["b"].node?.pressures["DiskPressure"] = "" }
+    #expect(fixture.findings.text.contains("then run `kubewright up`") == evicts)
+  }
+
   @Test(.needsLinux, .needsPackages, arguments: shells)
   func aWriteLeavesNothingBehind(shell: [String]) async throws {
     let scratch = try Scratch()

@@ -29,7 +29,10 @@ enum DiskFull: HostRule {
         evidence: [isInodes ? "\(disk.freeInodes) inodes are free" : "\(disk.freeMiB) MiB are free"]
           + (evicts ? ["the node has DiskPressure, and evicts pods"] : []),
         explains: [pressure] + (isFull ? [.host(host.name)] : []),
-        remedies: [remedy(below: sample.roots[disk.device] ?? disk.path, isInodes: isInodes)]
+        remedies: [
+          remedy(below: sample.roots[disk.device] ?? disk.path, isInodes: isInodes)
+            + (evicts ? "; then \(Remedies.up), because the kubelet may have deleted images" : "")
+        ]
       )
     }
     guard full.isEmpty else { return full }
