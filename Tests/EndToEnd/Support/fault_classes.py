@@ -7,7 +7,7 @@ from collections.abc import Callable
 from contextlib import nullcontext
 from dataclasses import dataclass, field
 
-from fault_lab import HOSTS, SERVICES, WORKERS
+from fault_lab import HOSTS, IMAGE, SERVICES, WORKERS
 
 # Only workers have pods, so most faults in the network of node-1 change nothing.
 MOSTLY_WORKERS = HOSTS + 3 * WORKERS
@@ -166,7 +166,10 @@ def fill_disk(rng, lab):
     percent = rng.choice([50, 97, 100])
     size = f'$(($(stat -f -c "(%a - %b * {100 - percent} / 100) * %S" /var/lib)))'
     inject = f"findmnt -n -o SOURCE /var/lib | grep -q /dev/loop && mkdir /var/lib/filler && fallocate -l {size} /var/lib/filler/a"
-    title, undo = f"fill /var/lib to {percent} %", "rm -rf /var/lib/filler"
+    # The kubelet deletes unused images. No registry has the probe's.
+    inject = f"ctr -n k8s.io images export /var/tmp/image.tar {IMAGE}; {inject}"
+    title = f"fill /var/lib to {percent} %"
+    undo = "rm -rf /var/lib/filler; sleep 3; ctr -n k8s.io images import /var/tmp/image.tar"
     # The kubelet looks at its disk every 10 s. Its reaction must not count for the next fault.
     inject += "; sleep 15"
     return Fault(title, rng.choice(HOSTS), inject, undo, outside=percent == 50, has_aftermath=percent > 50)

@@ -13,6 +13,7 @@ from pathlib import Path
 HOSTS = ["node-1", "node-2", "node-3"]
 WORKERS = HOSTS[1:]
 SERVICES = "containerd kubelet kube-proxy kube-scheduler kube-controller-manager kube-apiserver etcd"
+IMAGE = "kubewright.local/busybox:1"
 # A healthy lab passes the probe in under 15 s.
 PROBE_SECONDS = 40
 COMMAND_SECONDS = 180
@@ -30,7 +31,7 @@ def probe_objects(namespace):
         script += f"until $b timeout 2 $b wget -q -O /dev/null http://{node}/page; do $b sleep 0.5; done; "
     container = {
         "name": "main",
-        "image": "kubewright.local/busybox:1",
+        "image": IMAGE,
         "imagePullPolicy": "Never",
         "command": ["/bin/busybox", "sh", "-c", script + "echo >ok; trap exit TERM; $b sleep 9999 & wait"],
         "readinessProbe": {"httpGet": {"path": "/ok", "port": 8080}, "periodSeconds": 1},
@@ -76,8 +77,9 @@ class Probe:
                 must_delete |= "deletionTimestamp" not in metadata
             elif any(condition["type"] == "Ready" and condition["status"] == "True" for condition in conditions):
                 ready.add(metadata["labels"]["app"])
-        # The namespace's controller would wait 5 s first.
+        # The namespace's controller would wait 5 s first. If the API was down, the namespaces are left too.
         if must_delete:
+            lab.kubectl(f"delete namespaces {others}")
             lab.kubectl(f"delete pods -A {others.replace('metadata.name', 'metadata.namespace')}")
         self.waiting += [f"no pod is ready on {node}" for node in WORKERS if node not in ready]
         return not self.waiting

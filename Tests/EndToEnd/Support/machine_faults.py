@@ -163,7 +163,7 @@ def hung(rng, lab):
         f"hang the mount {point}",
         host,
         ":",
-        f"! grep -q ' {point} fuse' /proc/mounts || umount -c -l {point}",
+        f"grep -q ' {point} fuse' /proc/mounts && umount -c -l {point}",
         cause=f"{word(Path(point).name)}|files:/export",
         by_hand=REPAIR_SERVER,
         hold=partial(mount_silently, lab, host, point),

@@ -101,9 +101,9 @@ class Injection:
         if words[0] == "kubectl":
             return lab.kubectl(shlex.join(words[1:]))
         result = lab.shell(host, command)
-        if "/var/lib/filler" in result.stdout:
+        if "/var/lib/filler" in result.stdout and host == self.fault.host:
             # The user deletes the large directory that the command has shown.
-            lab.on(host, "rm -rf /var/lib/filler")
+            lab.on(host, self.fault.undo)
         return result
 
     def run(self, host, command):
@@ -199,7 +199,8 @@ def judge(injection):
     code, findings = lab.status()
     say(f"`status` exits with {code} after {time.monotonic() - start:.0f} s")
     show(findings)
-    if probe.passes():
+    # After an outage of the API, its clients may pause for a minute before they connect again.
+    if probe.passes(PROBE_SECONDS + (60 if code == 0 and fault.host not in WORKERS else 0)):
         return {"passing": True, "outside": fault.outside, "falseAlarms": fault.outside and code != 0}
     say(f"the probe fails: {', '.join(probe.waiting)}")
     located = any(is_located(fault, first) for first in broken(findings)[:1])
