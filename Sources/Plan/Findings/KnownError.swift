@@ -52,6 +52,11 @@ struct KnownError {
       texts: ofImageStore,
       remedy: "containerd's files and records disagree: \(Remedies.rebuildCommand("HOST"))"
     ),
+    // A crash leaves empty files in /var/lib/cni/results, and no reboot removes them.
+    Self(
+      texts: ["cached result: "],
+      remedy: "the pod network's records are damaged: \(Remedies.rebuildCommand("HOST"))"
+    ),
     Self(
       texts: ["no IP addresses available in range"],
       remedy: "release the unused pod addresses: on the host, run `systemctl stop kubelet; "

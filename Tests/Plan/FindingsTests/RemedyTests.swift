@@ -94,6 +94,13 @@ struct RemedyTests {
     #expect(text.contains("</dev/tcp/\(b)/53 && </dev/tcp/\(c)/53") == restarts)
   }
 
+  @Test func damagedRecordsOfThePodNetworkNeedARebuild() {
+    var fixture = ClusterFixture()
+    fixture.api?.overduePods = ["b": ["shop/db-0"]]
+    fixture["b"].logs["kubelet.service"] = ["failed to get network cached result: decoding version"]
+    #expect(fixture.findings.first?.remedies.first?.contains("--rebuild b") == true)
+  }
+
   @Test(arguments: [(true, "pods-not-ending"), (false, "node-not-ready")])
   func podsThatDoNotEndAreOneFindingOfAWorkingNode(isReady: Bool, rule: String) {
     var fixture = ClusterFixture()
