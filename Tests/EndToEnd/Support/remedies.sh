@@ -79,9 +79,9 @@ part_resolvers() {
 expire='openssl genrsa 2048 >"$0.key"; openssl x509 -in "$0" -signkey "$0.key" -days -1 -out "$0.new"; cat "$0.new" >"$0"; rm "$0".*'
 
 expire_in_state() {
-  openssl x509 -in "$pki/certs/front-proxy-client@node-1.crt" -CA "$pki/authorities/front-proxy.crt" \
-    -CAkey "$pki/authorities/front-proxy.key" -set_serial 7 -days -1 -out "$work/expired.crt" \
-    && cat "$work/expired.crt" >"$pki/certs/front-proxy-client@node-1.crt"
+  openssl req -new -key "$pki/keys/front-proxy-client@node-1.key" -subj /CN=front-proxy-client \
+    | openssl x509 -req -CA "$pki/authorities/front-proxy.crt" -CAkey "$pki/authorities/front-proxy.key" -set_serial 7 \
+      -days -1 -out "$pki/certs/front-proxy-client@node-1.crt"
 }
 
 fail_snapshot() {
