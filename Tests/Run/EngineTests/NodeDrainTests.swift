@@ -110,7 +110,8 @@ import Values
           contents.isMarked = !contents.isOpen
           return Self.reply(200, [:])
         case ("GET", "/apis/coordination.k8s.io/v1/namespaces/kube-node-lease/leases/a"):
-          return Self.reply(200, ["spec": ["renewTime": contents.renewal]])
+          let status: Int = contents.renewal == "fails" ? 500 : 200
+          return Self.reply(status, ["spec": ["renewTime": contents.renewal]])
         case ("DELETE", let path):
           contents.deletions += 1
           contents.pods.removeAll { path.hasSuffix("/\($0)") }
@@ -181,6 +182,14 @@ import Values
     let drained = try? await drainer.run(Drain(nodes: ["a": reason], leaving: []))
     #expect((drained != nil) == heartbeat.passes && server.state.deletions == 0)
     #expect(notes.withLock { $0.joined() }.contains("default/stuck") == heartbeat.passes)
+  }
+
+  @Test func withoutTheHeartbeatThisMachinesClockDecidesNothing() async {
+    let server = Server(pods: ["stuck"])
+    server.contents.withLock { $0.renewal = "fails" }
+    let drainer = NodeDrain(clients: drain(server).clients, timeout: .zero) { _ in }
+    let drained = try? await drainer.run(Drain(nodes: ["a": .reboot], leaving: []))
+    #expect(drained == nil)
   }
 
   @Test(arguments: [("2026", 30, 1), ("2026", 0, 0), ("2999", 30, 0)])

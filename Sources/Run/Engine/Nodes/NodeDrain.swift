@@ -134,7 +134,7 @@ struct NodeDrain: Sendable {
         let pods: [NodePod] = try await api.pods(on: node)
           .filter { $0.moves && first?.contains($0.uid) != false && !(stays && $0.hasEnded) }
         first = first ?? Set(pods.map(\.uid))
-        let now: Timestamp = await Self.time(for: pods, on: node, api)
+        let now: Timestamp = try await Self.time(for: pods, on: node, api)
         overdue = pods.filter { $0.isOverdue(at: now) }.map(\.title)
         for pod in pods where !pod.isOverdue(at: now) {
           let remains: Bool = !pod.isLeaving && pinned.map(pod.needsNode) == true
@@ -182,14 +182,17 @@ struct NodeDrain: Sendable {
   ///
   /// It is capped at the node's last heartbeat, so that a wrong clock on this machine cannot cut a
   /// grace period short.
-  private static func time(for pods: [NodePod], on node: String, _ api: KubernetesAPI) async
-    -> Timestamp
+  private static func time(for pods: [NodePod], on node: String, _ api: KubernetesAPI)
+    async throws -> Timestamp
   {
     let now: Timestamp = .now()
-    guard pods.contains(where: { $0.isOverdue(at: now) }),
-      let renewal = try? await api.leaseRenewal(of: node)
-    else { return now }
-    return min(now, Timestamp(rfc3339: renewal) ?? now)
+    guard pods.contains(where: { $0.isOverdue(at: now) }) else { return now }
+    do {
+      let renewal: String? = try await api.leaseRenewal(of: node)
+      return min(now, renewal.flatMap(Timestamp.init(rfc3339:)) ?? now)
+    } catch let failure as Failure where failure.kind.isAccessDenied {
+      return now
+    }
   }
 
   /// Whether a node is known not to be Ready.
