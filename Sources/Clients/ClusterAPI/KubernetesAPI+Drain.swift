@@ -10,12 +10,12 @@ extension KubernetesAPI {
     try await skim("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)") { NodePod($0) }
   }
 
-  /// Returns up to 100 pods that their kubelets should have removed long before `now`.
+  /// Returns up to 100 pods that their kubelets should have removed at least 10 s before `now`.
   ///
   /// No selector finds terminating pods, so it lists the metadata of all pods.
   package func overduePods(at now: Timestamp) async throws -> [NodePod] {
     func overdue(_ pod: NodePod) -> NodePod? {
-      pod.isOverdue(at: now) && !pod.awaitsFinalizer ? pod : nil
+      pod.isOverdue(at: now, bySeconds: 10) && !pod.awaitsFinalizer ? pod : nil
     }
     let type: String = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
     let listed: [NodePod?] = try await SecureClient.$accepted.withValue("\(type),application/json")

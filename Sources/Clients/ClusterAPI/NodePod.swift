@@ -76,9 +76,9 @@ package struct NodePod: Sendable, Equatable {
 
   /// Whether the pod is so far past its grace period that waiting does not help.
   ///
-  /// The margin covers the minute that kubelets of 1.20 may need; see `hasEnded`.
-  package func isOverdue(at now: Timestamp) -> Bool {
-    deadline.map { $0.advanced(bySeconds: 70) < now } ?? false
+  /// The default margin covers the minute that kubelets of 1.20 may need; see `hasEnded`.
+  package func isOverdue(at now: Timestamp, bySeconds margin: Int64 = 70) -> Bool {
+    deadline.map { $0.advanced(bySeconds: margin) < now } ?? false
   }
 
   /// Whether the pod can run only on its current node, given the node-local claims `bound`.

@@ -25,7 +25,7 @@ extension Evidence {
   }
 
   private static let machineRules: Set<String> = MachineError.names.union([
-    DiskStalled.name, MountHung.name,
+    DiskStalled.name, MountHung.name, ProgramBroken.name,
   ])
 
   /// Adds each host's recent changes and the rebuild remedy, but only to its first broken finding.
@@ -49,9 +49,7 @@ extension Evidence {
           !finding.evidence.contains($0)
         }
         finding.evidence += lines.map { Finding.line(name == finding.host ? $0 : "\(name): \($0)") }
-        if let host = byName[name], finding.rule != ProgramBroken.name,
-          !machines.contains(name), !host.changes.lostFiles.isEmpty
-        {
+        if let host = byName[name], !machines.contains(name), !host.changes.lostFiles.isEmpty {
           let remedy: String = host.reinstalling(host.changes.lostFiles.map(\.package))
           finding.remedies.insert(TerminalText.escape("on \(name), \(remedy)"), at: 0)
         }

@@ -7,6 +7,8 @@ struct KnownError {
   /// The unit that logs it; nil for any evidence.
   var unit: String?
   let texts: [String]
+  /// Returns the damaged database, which the error itself does not name.
+  var database: (@Sendable (_ evidence: String) -> String)?
   let remedy: String
   /// The pattern of the file that the error names, which replaces `FILE` in the remedy.
   var file: String?
@@ -23,6 +25,9 @@ struct KnownError {
     "failed to stat parent", "failed to get reader from content store",
     "overlayfs/snapshots/",
   ]
+
+  /// The snapshotter reports the first text, and `with_origin` in sample.sh adds the second.
+  private static let ofSnapshots: [String] = ["failed to open database file", "(for snapshots)"]
 
   private static let all = [
     Self(
@@ -45,6 +50,10 @@ struct KnownError {
     Self(
       unit: "containerd.service",
       texts: ofDatabase,
+      database: { text in
+        ofSnapshots.contains { text.contains($0) }
+          ? "metadata.db of containerd's snapshotter" : "meta.db of containerd"
+      },
       remedy: "its database is damaged (it holds only images and containers): "
         + Remedies.rebuildCommand("HOST")
     ),
@@ -89,11 +98,21 @@ struct KnownError {
     all.contains { $0.matches(line, of: unit) }
   }
 
+  private static func errors(in evidence: String, of unit: String?) -> [Self] {
+    // With a fault of the machine, an intact file cannot be read either.
+    SystemError(in: evidence) == nil ? all.filter { $0.matches(evidence, of: unit) } : []
+  }
+
+  /// Returns lines of evidence that name the damaged databases.
+  static func damage(in finding: Finding) -> [String] {
+    let evidence: String = finding.evidence.joined(separator: "\n")
+    return errors(in: evidence, of: finding.log).compactMap { $0.database?(evidence) }
+      .map { "the error comes from the file \($0)" }
+  }
+
   static func remedies(for finding: Finding) -> [String] {
     let evidence = finding.evidence.joined(separator: "\n")
-    // With a fault of the machine, an intact file cannot be read either.
-    guard SystemError(in: evidence) == nil else { return [] }
-    return all.filter { $0.matches(evidence, of: finding.log) }.map {
+    return errors(in: evidence, of: finding.log).map {
       $0.remedy.replacing("HOST", with: finding.host ?? "HOST")
         .replacing("FILE", with: $0.file(in: evidence) ?? "FILE")
     }

@@ -85,6 +85,7 @@ extension Evidence {
           }
           finding.evidence += known.suffix(1).map(Finding.line)
         }
+        finding.evidence += KnownError.damage(in: finding)
         finding.remedies = KnownError.remedies(for: finding) + finding.remedies
         shown.append(finding)
       }

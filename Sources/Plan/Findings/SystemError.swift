@@ -20,7 +20,7 @@ struct SystemError: Sendable {
 
   static let readOnlyRule: String = "disk-read-only"
 
-  /// The first match counts: inotify reports its own limits as ENOSPC and EMFILE.
+  /// The first match counts: inotify and cgroups report their own limits as ENOSPC and the like.
   static let all: [SystemError] = [
     SystemError(
       rule: "limit-reached",
@@ -30,6 +30,13 @@ struct SystemError: Sendable {
     ) { _, _ in
       [doubling(["fs/inotify/max_user_instances", "fs/inotify/max_user_watches"])]
     },
+    // The kernel of CentOS 7 leaks memory cgroups. Source: kubernetes/kubernetes issue 61937.
+    SystemError(
+      rule: "limit-reached",
+      texts: ["no space left on device", "cannot allocate memory"],
+      about: ["mkdir /sys/fs/cgroup/"],
+      what: "has reached the kernel's limit of cgroups"
+    ) { host, _ in ["run `kubewright reboot \(host)`, which frees the cgroups of ended pods"] },
     SystemError(
       rule: readOnlyRule,
       texts: ["read-only file system"],

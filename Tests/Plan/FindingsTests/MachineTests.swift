@@ -22,6 +22,8 @@ struct MachineTests {
     ("fork/exec /usr/bin/mount: cannot allocate memory", "memory-low"),
     ("mkdir /var/lib/kubelet/pods: read-only file system", nil),
     ("MountVolume.SetUp failed: mkdir /data: read-only file system", nil),
+    ("mkdir /sys/fs/cgroup/memory/kubepods/a: no space left on device", "limit-reached"),
+    ("failed to StartContainer for a: mkdir /data: read-only file system", nil),
     ("dial tcp: i/o timeout", nil),
   ])
   func theErrorComesFirstAndReplacesTheRebuild(line: String, rule: String?) {
@@ -63,6 +65,76 @@ struct MachineTests {
       #expect(fixture.findings.first?.remedies.first?.hasSuffix(command) == true)
       #expect(fixture.findings.text.contains("libz.so.1"))
     }
+    #expect(!probed.findings.text.contains("--rebuild"))
+  }
+
+  @Test(arguments: [
+    ("panic: bad (in go.etcd.io/bbolt.Open) (for snapshots)", "metadata.db"),
+    ("failed to open database file: invalid database", "metadata.db"),
+    ("panic: freepages: failed", "meta.db"), ("it ends", "damaged files: /var/lib/a"),
+  ])
+  func aDamagedFileIsNamed(line: String, name: String) {
+    var fixture = ClusterFixture()
+    fixture.say("b", "unit containerd.service failed unknown")
+    fixture["b"].logs["containerd.service"] = [line]
+    fixture["b"].changes = HostChanges(["damaged /var/lib/a"])
+    #expect(fixture.findings.first?.evidence.joined().contains(name) == true)
+  }
+
+  @Test(.needsLinux, .needsPackages, arguments: shells)
+  func onlyStateThatProvesItsDamageIsListed(shell: [String]) async throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let library: String = Shell.library(PackageResources.changes_sh).replacing(
+      "/var/lib/",
+      with: ""
+    )
+    let script: String = #"""
+      blobs=containerd/io.containerd.content.v1.content/blobs/sha256
+      mkdir -p $blobs kubelet
+      echo a >"$blobs/$(echo a | sha256sum | cut -c 1-64)"; echo a >$blobs/0
+      printf '{"\303\244":\t1}\n' >kubelet/a_state; printf '{\0}' >kubelet/b_state
+      damaged_files | sed 's,.*/,,'
+      """#
+    let text: String = "cd \(Shell.quote(scratch.path))\n\(library)\n\(script)"
+    #expect(try await Command.run(shell + ["-c", text]).output == "0\nb_state\n")
+  }
+
+  @Test(.needsLinux, .needsPackages, arguments: shells)
+  func nothingLooksBelowADirectoryThatHangs(shell: [String]) async throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let script: String = """
+      cd \(Shell.quote(scratch.path)); home=.; mkdir a ab; : >a/c
+      attempt() { [ "$3" != a ]; }
+      printf 'file:a/gone\\nfile:ab/gone\\n' >manifest
+      find_hung a ab; try_write k a; disks a; certificates a/c; installed
+      """
+    let output: String = try await Command.run(shell + ["-c", Self.functions + script]).output
+    #expect(output == "hung a\ngone ab/gone\n")
+  }
+
+  /// `listing` is the body of a function that stands in for ctr.
+  @Test(
+    .needsLinux,
+    arguments: [
+      ("a/pause:1", "echo a/pause:10", true), ("a/pause:1", "echo a/pause:1", false),
+      ("a/pause:1", "false", false), ("a/pause:10", "true", false),
+    ]
+  )
+  func onlyAPauseImageThatWasLoadedIsMissed(loaded: String, listing: String, isLost: Bool)
+    async throws
+  {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let script: String = """
+      cd \(Shell.quote(scratch.path)); home=.; timeout() { \(listing); }
+      echo '  sandbox_image = "a/pause:1"' >config.toml; echo 'image:\(loaded) x' >manifest
+      sandbox_image
+      """
+    let functions: String = Self.functions.replacing("/etc/containerd/", with: "")
+    let output: String = try await Command.run(["dash", "-c", functions + script]).output
+    #expect(output == (isLost ? "lost-image a/pause:1\n" : ""))
   }
 
   @Test(arguments: [true, false]) func afterAnEvictionTheImagesAreLoadedAgain(evicts: Bool) {

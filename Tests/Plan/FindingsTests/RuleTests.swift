@@ -74,6 +74,22 @@ struct RuleTests {
     Case("mount-hung b") {
       $0.say("b", "dead-mount /x nfs4 files:/a Stale file handle")
       $0.api?.overduePods = ["b": ["shop/db-0"]]
+      $0.api?.nodesWithLatePods = ["b"]
+    },
+    Case("mount-hung b") {
+      $0.say("b", "dead-mount /x fuse files:/a no answer")
+      $0.api?.nodesWithLatePods = ["b"]
+    },
+    Case("") { $0.api?.nodesWithLatePods = ["b"] },
+    Case("pods-not-started b, mount-hung b?") {
+      $0.say("b", "dead-mount /x nfs4 files:/a no answer")
+      $0["b"].node?.waitingPods = ["shop/web-1"]
+    },
+    Case("disk-stalled b", b: "hung /var/lib/kubelet\nunit kubelet.service active silent"),
+    Case("sandbox-fails b", b: "lost-image a.example/pause:1"),
+    Case("program-broken b") {
+      $0.say("b", "unrunnable systemctl libcap.so.2 libcap2 cannot open shared object file")
+      $0.say("b", "unit kubelet.service unknown unknown")
     },
     Case("mount-hung b?", b: "dead-mount /x nfs4 files:/a no answer"),
     Case("program-broken b") {
@@ -484,7 +500,8 @@ struct RuleTests {
     fixture["b"].member = .unasked
     let runs = [1, 2].flatMap { ["E1227 22:36:1\($0).3   13160 run.go:72] \(error)", "(exit), 1"] }
     fixture["b"].logs["\(binary).service"] = ["mended", "(exit), 1"] + runs + ["x", "y", "z"]
-    #expect(fixture.findings.map(\.evidence) == [[error, "y", "z"]])
+    let file = remedy == "is damaged" ? ["the error comes from the file meta.db of containerd"] : []
+    #expect(fixture.findings.map(\.evidence) == [[error, "y", "z"] + file])
     #expect(fixture.findings.first?.remedies.first?.contains(remedy) == true)
   }
 
@@ -573,6 +590,10 @@ struct RuleTests {
         "panic: bad\ngoroutine 1 [running]:\nruntime.gopanic({0x1})\n\t/go/panic.go:1\n"
           + "a.org/b/vendor/go.etcd.io/bbolt.(*DB).page(0xc0, {0x1})\nb.org/c.main()",
         ["panic: bad (in go.etcd.io/bbolt.(*DB).page)"]
+      ),
+      (
+        "panic: bad\ngo.etcd.io/bbolt.Open(0x1)\na.org/containerd/snapshots/storage.Get(0x1)",
+        ["panic: bad (in go.etcd.io/bbolt.Open) (for snapshots)"]
       ),
     ]
   )

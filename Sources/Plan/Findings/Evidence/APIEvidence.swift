@@ -27,6 +27,8 @@ package struct APIEvidence: Sendable {
   package var ignoredPods: [String] = []
   /// The pods that are far past their grace period, as `NAMESPACE/NAME` by node name.
   package var overduePods: [String: [String]] = [:]
+  /// The nodes with a pod that is a few seconds past its grace period, which alone is no fault.
+  package var nodesWithLatePods: Set<String> = []
   /// Whether all ServiceCIDR objects are being deleted.
   package var hasDeletedServiceNetwork: Bool = false
   /// Read only if a node waits for a cloud controller manager.

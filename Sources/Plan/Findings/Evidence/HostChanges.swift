@@ -6,6 +6,7 @@ import Values
 /// The results of changes.sh, which runs only on hosts where something is broken.
 package struct HostChanges: Sendable {
   private var edited: [String] = []
+  private var damaged: [String] = []
   private var dropIns: [String] = []
   private var sysctls: [String] = []
   /// The newest comes first.
@@ -27,6 +28,7 @@ package struct HostChanges: Sendable {
       let words: [String] = line.split(separator: " ").map(String.init)
       switch (words.first, words.count) {
       case ("edited", 2): edited.append(words[1])
+      case ("damaged", 2): damaged.append(words[1])
       case ("drop-in", 2): dropIns.append(words[1])
       case ("sysctl", 4): sysctls.append("\(words[1]) is \(words[2]), not \(words[3])")
       case ("package", 3):
@@ -63,7 +65,7 @@ package struct HostChanges: Sendable {
   func lines(without known: [String]) -> [String] {
     let lists: [(title: String, items: [String])] = [
       ("changed since the last `up`", edited.distinct + sysctls), ("third-party drop-ins", dropIns),
-      ("changed packages", packages),
+      ("damaged files", damaged), ("changed packages", packages),
       ("gone from their packages", lostFiles.map { "\($0.path) (\($0.package))" }),
       ("limits on writes", throttles.map { "\($0.limit) in \($0.file)" }),
       ("processes stopped by a signal", frozen.map { "\($0.name) (\($0.id))" }),

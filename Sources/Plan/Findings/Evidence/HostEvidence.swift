@@ -45,6 +45,7 @@ package struct HostEvidence: Sendable {
   package var name: String { spec.name }
   package var sample: HostSample? { answer.value }
   package var fault: Failure? { if case .failed(let failure) = answer { failure } else { nil } }
+  var nodeName: String { (facts ?? recordedFacts)?.nodeName ?? name }
   var etcd: Subsystem { .service(binary: "etcd", name) }
 
   /// Returns nil if the host does not answer, or should not have this component.

@@ -42,6 +42,10 @@ struct HostProbes: Sendable {
 
   /// The directories in which a write has succeeded.
   private(set) var writable: [String] = []
+  /// The data directories whose file system does not answer at all.
+  private(set) var hung: [String] = []
+  /// The pause image, if the runtime has lost it.
+  private(set) var lostImage: String?
   private(set) var writes: [Write] = []
   private(set) var stalls: [Stall] = []
   private(set) var mounts: [Mount] = []
@@ -53,6 +57,8 @@ struct HostProbes: Sendable {
     func text(from index: Int) -> String { words.dropFirst(index).joined(separator: " ") }
     switch (key, words.count) {
     case ("writable", 1): writable += words
+    case ("hung", 1): hung += words
+    case ("lost-image", 1): lostImage = words[0]
     case ("unwritable", 3...):
       writes.append(Write(directory: words[0], mountPoint: words[1], error: text(from: 2)))
     case ("stalled", 3), ("slow", 3):

@@ -11,16 +11,34 @@ extension HostSample {
     home + Shell.library(PackageResources.sample_sh) + "\n"
     + Shell.library(PackageResources.probes_sh)
 
+  private static func directories(of host: HostSpec) -> [String] {
+    let engine: String = host.runtime.engine == .crio ? "containers" : host.runtime.engine.rawValue
+    let ofEtcd: [String] = ["/var/lib/etcd", HostSnapshot.directory]
+    let ofNode: [String] = ["kubelet", engine, "cni"].map { "/var/lib/\($0)" }
+    return (host.roles.contains(.etcd) ? ofEtcd : []) + (host.roles.contains(.worker) ? ofNode : [])
+      + ["/var/log", "/run"]
+  }
+
+  /// Returns the start of the sample's script, which is enough to tell whether the host `hangs`.
+  package static func script(forHangsOn host: HostSpec, limit: Duration) -> String {
+    """
+    \(functions)
+    limit=\(limit.components.seconds)
+    find_stuck
+    \(Shell.command(["find_hung"] + directories(of: host)))
+    """
+  }
+
   /// Returns the script; a service that takes longer than `limit` counts as unresponsive.
   package static func script(for host: HostSpec, in cluster: ClusterSpec, limit: Duration) -> String
   {
     var units = cluster.services(on: host).map(\.unit)
-    var directories: [String] = []
+    let directories: [String] = Self.directories(of: host)
+    var programs: [String] = ["systemctl"]
     var certificates: [String] = []
     var others = ["network", "installed"]
     if host.roles.contains(.etcd) {
       units.append(EtcdSnapshots.service)
-      directories += ["/var/lib/etcd", HostSnapshot.directory]
       certificates += ["peer", "server"].map { "/etc/etcd/pki/\($0).crt" }
       others += ["etcd_files \(HostSnapshot.directory)", "slow_syncs 5 && slow_syncs 1"]
     }
@@ -31,14 +49,10 @@ extension HostSample {
       others.append("token_key")
     }
     if host.roles.contains(.worker) {
-      directories += [
-        "kubelet", host.runtime.engine == .crio ? "containers" : host.runtime.engine.rawValue,
-        "cni",
-      ].map { "/var/lib/\($0)" }
-      let programs: [String] =
+      programs +=
         ["mount", "umount", "iptables", "iptables-save", "iptables-restore"]
         + (host.runtime.engine == .crio ? [] : ["runc", "containerd-shim-runc-v2"])
-      others += ["try_mounts", Shell.command(["attempt", "programs", "try_programs"] + programs)]
+      others += ["try_mounts"] + (host.runtime.engine == .containerd ? ["sandbox_image"] : [])
       if cluster.manages(.podNetwork) {
         others += cluster.network.podCIDRs.all.map { "pod_routes \($0)" } + ["sandboxes"]
       }
@@ -48,7 +62,7 @@ extension HostSample {
         others += ["api_link", "dns_pods"]
       }
     }
-    directories += ["/var/log", "/run"]
+    others.append(Shell.command(["attempt", "programs", "try_programs"] + programs))
     let writes: [String] = directories.map { path in
       Shell.command(["try_write", String(path.suffix(12)), path])
     }
@@ -58,10 +72,8 @@ extension HostSample {
     // The jobs run in parallel. Each writes short, whole lines, so that their output does not
     // interleave.
     return """
-      \(functions)
-      limit=\(limit.components.seconds)
+      \(script(forHangsOn: host, limit: limit))
       machine
-      find_stuck
       \(Shell.command(["certificates"] + certificates))
       \(jobs.map { "\($0) &\n" }.joined())wait
       \(RebootReason.script)

@@ -81,6 +81,8 @@ package struct HostSample: Sendable {
   private(set) var etcdAge: Int?
   private var etcdFiles: Set<String> = []
 
+  /// Whether a data directory does not answer, so that other scripts would hang on the host.
+  package var hangs: Bool { !probes.hung.isEmpty }
   var hasEtcdData: Bool { etcdFiles.contains("data") }
   /// Whether the member once had data that is now gone.
   ///

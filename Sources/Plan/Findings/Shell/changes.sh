@@ -70,6 +70,15 @@ lost_files() {
   done | head -n 20
 }
 
+# damaged_files: a blob is named after its digest, and a state in JSON has no control characters.
+damaged_files() {
+  find /var/lib/containerd/io.containerd.content.v1.content/blobs/sha256 -type f -size -128 | head -n 500 \
+    | xargs -r sha256sum | awk '!index($2, $1) { print "damaged", $2 }'
+  for file in /var/lib/kubelet/*_state /var/lib/cni/results/* /var/lib/containerd/io.containerd.grpc.v1.cri/*/*/status; do
+    [ ! -f "$file" ] || [ "$(tr -d '\11\12\15\40-\377' <"$file" | wc -c)" = 0 ] || echo "damaged $file"
+  done
+}
+
 # throttles UNIT...: prints the limits on the writes of these units, under cgroup v1 and v2.
 throttles() {
   for group in '' $(printf '/system.slice/%s\n' '' "$@"); do
@@ -119,6 +128,7 @@ changes() {
     sysctls
     packages
     lost_files
+    damaged_files | head -n 20
     throttles "$@"
     frozen
     # A newer systemd puts a bullet before the name, and systemd 197 lacks --plain.

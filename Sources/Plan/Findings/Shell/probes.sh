@@ -53,7 +53,7 @@ throughput() {
 
 # try_write KEY DIRECTORY: a write is slow if it takes two seconds or so, and stalled if it does not end.
 try_write() {
-  [ -d "$2" ] || return 0
+  is_directory "$2" || return 0
   read -r start _ </proc/uptime
   said=$(attempt "$1" write_to "$2") || said=silent
   read -r end _ </proc/uptime
@@ -80,6 +80,23 @@ try_write() {
 touch_mount() {
   said=$(timeout -s KILL $((limit + 1)) stat -f "$1" 2>&1) || [ $? != 1 ] || echo "${said##*: }"
 }
+
+# find_hung DIRECTORY...: prints those whose file system does not answer at all, and sets $hung to them.
+find_hung() {
+  hung=$(for directory; do
+    { said=$(attempt "$(printf '@%.11s' "${directory##*/}")" touch_mount "$directory") || echo "$directory"; } &
+  done; wait)
+  for directory in $hung; do echo "hung $directory"; done
+}
+
+# is_safe PATH: whether a look at the path returns.
+is_safe() {
+  for dead in ${hung-}; do
+    case $1/ in "$dead"/*) return 1 ;; esac
+  done
+}
+
+is_directory() { is_safe "$1" && [ -d "$1" ]; }
 
 # try_mounts: tries one volume of a pod for each file system that has a server.
 try_mounts() {
@@ -142,6 +159,14 @@ try_programs() {
     ! grep -q "^binary:/opt/cni/bin/$name\\( \\|\$\\)" "$home/manifest" || set -- "$@" "/opt/cni/bin/$name"
   done
   for name; do try_program "$name"; done
+} 2>/dev/null
+
+# sandbox_image: prints containerd's pause image, if Kubewright has loaded it and it is gone.
+sandbox_image() {
+  image=$(sed -n 's/^ *sandbox_image = "\(.*\)"$/\1/p' /etc/containerd/config.toml)
+  cut -d ' ' -f 1 "$home/manifest" | grep -qxF "image:$image" || return 0
+  images=$(timeout "$limit" ctr -n k8s.io images ls -q </dev/null) || return 0
+  echo "$images" | grep -qxF "$image" || echo "lost-image $image"
 } 2>/dev/null
 
 # slow_syncs MINUTES: prints how many syncs took etcd over a second, their sum and their maximum in seconds.

@@ -95,6 +95,7 @@ inputs() (
   case $program in *' (deleted)') printf 'replaced %s %s\n' "$unit" "${program% *}" ;; esac
   settings=$(tr '\0' '\n' <"/proc/$2/cmdline" | sed -n 's/^--\(kube\)\{0,1\}config=//p')
   [ "$unit" != containerd.service ] || settings=/etc/containerd/config.toml
+  is_safe "$settings" || settings=''
   shift 3
   # shellcheck disable=SC2086 # one word for each file
   stat -L -c '%Y %n' "$home" "$@" $settings | while read -r time file; do
@@ -109,7 +110,7 @@ installed() {
   while read -r id _; do
     case $id in
       *%*) ;;
-      file:* | binary:*) [ -e "${id#*:}" ] || printf 'gone %s\n' "${id#*:}" ;;
+      file:* | binary:*) ! is_safe "${id#*:}" || [ -e "${id#*:}" ] || printf 'gone %s\n' "${id#*:}" ;;
       unit:*) set -- "$@" "${id#*:}" ;;
     esac
   done <"$home/manifest"
@@ -129,7 +130,7 @@ dns_pods() {
 
 disks() {
   for path; do
-    [ -d "$path" ] || continue
+    is_directory "$path" || continue
     access=rw
     [ -w "$path" ] || access=ro
     device=$(stat -L -c %d "$path")
@@ -177,6 +178,7 @@ pod_routes() {
 
 # sandboxes: prints the process, namespace and addresses of some pods that have no VPN or firewall of their own.
 sandboxes() {
+  is_safe /var/log || return 0
   own=$(readlink /proc/1/ns/net)
   grep -lx -e pause -e coredns /proc/[0-9]*/comm | while read -r name; do
     process=${name%/comm}
@@ -205,7 +207,7 @@ machine() {
 
 certificates() {
   for path; do
-    [ ! -r "$path" ] || printf 'certificate %s %s\n' "$path" "$(sed '/^-----END/q' "$path" | tr '\n' ',')"
+    ! is_safe "$path" || [ ! -r "$path" ] || printf 'certificate %s %s\n' "$path" "$(sed '/^-----END/q' "$path" | tr '\n' ',')"
   done
 }
 
@@ -216,24 +218,27 @@ token_key() {
 }
 
 etcd_files() {
+  is_safe /var/lib/etcd || return 0
   [ ! -d /var/lib/etcd/member ] || echo 'etcd data'
   stat -c 'written %Y' /var/lib/etcd/member/wal/*.wal 2>/dev/null | sort | tail -n 1
   [ ! -e /etc/etcd/founded ] || echo 'etcd founded'
-  [ -d "$1" ] || return 0
+  is_directory "$1" || return 0
   echo 'snapshot 0 none'
   stat -c 'snapshot %Y %n' "$1"/*.db 2>/dev/null | sort | tail -n 1
   [ ! -e /etc/etcd/copy-command ] || echo 'copied 0 none'
   [ ! -f "$1/.copied" ] || printf 'copied %s %s\n' "$(stat -c %Y "$1/.copied")" "$(head -n 1 "$1/.copied")"
 }
 
-# with_origin: adds to each panic of Go the first function of its trace that is not Go's own.
+# with_origin: adds to each panic of Go the first function of its trace that is not Go's own. containerd has two
+# databases, so it also marks a trace that passes through the one of its snapshots.
 with_origin() {
-  awk '/^(panic:|fatal error:)/ && !panic { panic = NR }
+  awk '/^(panic:|fatal error:)/ && !panic { panic = last = NR }
     panic && /^[a-z0-9.-]+\.[a-z]+\/[^ ]*\(.*\)$/ {
       origin = $0; sub(/\([^(]*$/, "", origin); sub(/.*\/vendor\//, "", origin)
       line[panic] = line[panic] " (in " origin ")"; panic = 0
     }
-    /ain process exited/ { panic = 0 }
+    last && /\/snapshots\/storage\./ { line[last] = line[last] " (for snapshots)"; last = 0 }
+    /ain process exited/ || /^goroutine / && !panic { panic = last = 0 }
     { line[NR] = $0 }
     END { for (i = 1; i <= NR; i++) print line[i] }'
 }

@@ -108,6 +108,8 @@ struct APIReader: Sendable {
       }
     }
     for pod in reading.take("terminating pods", try await overdue) {
+      reading.api.nodesWithLatePods.insert(pod.node)
+      guard pod.isOverdue(at: now) else { continue }
       reading.api.overduePods[pod.node, default: []].append(pod.title)
     }
     let reported: PodReader.Warnings =

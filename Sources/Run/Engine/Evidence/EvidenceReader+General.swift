@@ -12,7 +12,14 @@ extension EvidenceReader {
   /// Returns the facts of the hosts that answer in time.
   func probe(_ names: [String]? = nil) async throws -> [String: HostFacts] {
     try await stateReader.fleet.each(of: names) { member in
-      try await Response(within: limit * 4) { try await member.access.probe().facts }.value
+      // The script for facts has no time limit on the host, so each run would leave its processes.
+      let script: String = HostSample.script(forHangsOn: member.spec, limit: limit)
+      let answer: Response<HostFacts?> = try await Response(within: limit * 4) {
+        let output: String = (try? await member.output(of: script)) ?? ""
+        if HostSample(output, during: 0...0).hangs { return nil }
+        return try await member.access.probe().facts
+      }
+      return answer.value ?? nil
     }.compactMapValues { try? $0.get() }
   }
 
@@ -99,6 +106,9 @@ extension EvidenceReader {
     guard evidence.recommendsUp, stateReader.cluster.kubernetes.version != .unspecified else {
       return
     }
+    guard !evidence.hosts.contains(where: { $0.sample?.hangs == true }) else {
+      return evidence.unchecked.append("whether `kubewright up` would help (a file system hangs)")
+    }
     let answer: Response<ClusterPlan> = try await Response(within: limit * 8) {
       try await stateReader.silenced.plan()
     }
@@ -117,7 +127,9 @@ extension EvidenceReader {
   /// Reads the logs that the findings so far refer to, and recent changes on the suspect hosts.
   func addLogs(to evidence: inout Evidence) async throws {
     let wanted = Dictionary(grouping: evidence.findings.filter { $0.log != nil }) { $0.host ?? "" }
-    let answering: Set<String> = Set(evidence.hosts.filter { $0.sample != nil }.map(\.name))
+    let answering: Set<String> = Set(
+      evidence.hosts.filter { $0.sample?.hangs == false }.map(\.name)
+    )
     let names: Set<String> = answering.intersection(evidence.suspects + wanted.keys)
     let addresses: [IPAddress] = evidence.trafficAddresses
     let found = try await stateReader.fleet.each(of: Array(names)) { member in

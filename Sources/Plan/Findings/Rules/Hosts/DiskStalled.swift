@@ -12,6 +12,7 @@ enum DiskStalled: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
+    guard !sample.hangs else { return [silence(of: sample.probes.hung.sorted(), on: host)] }
     let stalls: [HostProbes.Stall] = sample.probes.stalls.sorted { $0.directory < $1.directory }
     let podsWait: Bool = evidence.hasWaitingPods(on: host)
     let broken: HostProbes.Stall? = stalls.first { stall in
@@ -40,13 +41,33 @@ enum DiskStalled: HostRule {
       )
     ]
   }
+
+  /// `kubewright reboot` would hang too, because it reads the host first.
+  private static func silence(of directories: [String], on host: HostEvidence) -> Finding {
+    Finding(
+      .broken,
+      .machine(host.name, what: name),
+      "the file system of \(directories.brief) hangs",
+      evidence: ["it does not even report its size"],
+      explains: [.host(host.name)],
+      remedies: [
+        "start the server of that file system, or repair the network to it",
+        "reboot the host from its console",
+      ]
+    )
+  }
 }
 
 extension Evidence {
+  /// Whether the host's node has pods whose grace period is over.
+  func hasLatePods(on host: HostEvidence) -> Bool {
+    api.value?.nodesWithLatePods.contains(host.nodeName) == true
+  }
+
   /// Whether the host's node has pods that it does not start, or does not end.
   func hasWaitingPods(on host: HostEvidence) -> Bool {
-    guard let node = host.node, let sample = host.sample else { return false }
+    guard let node = host.node else { return false }
     return !node.waitingPods.isEmpty || node.stuckPods.contains(where: \.lacksSandbox)
-      || !PodsNotEnding.findings(on: host, sample, in: self).isEmpty
+      || hasLatePods(on: host)
   }
 }

@@ -46,10 +46,12 @@ enum MachineError: HostRule {
     return nil
   }
 
-  /// A pod can ask for a read-only root, a path on a read-only host, or a volume that is too small.
+  /// A pod can ask for a read-only root, a path on a read-only host, or too little space or memory.
   private static func isAboutOnePod(_ line: String) -> Bool {
-    ["/volumes/", "/volume-subpaths/", "/rootfs/", "MountVolume", "failed to generate spec"]
-      .contains { line.contains($0) }
+    [
+      "/volumes/", "/volume-subpaths/", "/rootfs/", "MountVolume", "failed to generate spec",
+      "StartContainer", "ExecSync",
+    ].contains { line.contains($0) }
   }
 
   private static func finding(

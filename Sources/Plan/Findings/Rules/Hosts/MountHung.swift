@@ -13,18 +13,18 @@ enum MountHung: HostRule {
     guard !mounts.isEmpty else { return [] }
     let sources: String = mounts.map(\.source).distinct.brief
     let unmount: String = Shell.command(["umount", "-f", "-l"] + mounts.map(\.point))
-    // Until pods wait for the node, the fault concerns only one application.
+    // Until it keeps a pod from ending, the fault concerns only one application.
     return [
       Finding(
-        evidence.hasWaitingPods(on: host) ? .broken : .advice,
+        evidence.hasLatePods(on: host) ? .broken : .advice,
         .machine(host.name, what: name),
         "a pod's volume from \(sources) does not answer",
         evidence: mounts.prefix(3).map {
           "\($0.point) (\($0.type) from \($0.source)): \($0.error)"
         },
-        explains: [.pods(host.name)],
+        explains: [.machine(host.name, what: PodsNotEnding.name)],
         remedies: [
-          "start the server of \(sources), or repair the network to it",
+          "start the server of that volume, or repair the network to it",
           "to give up the writes that the server lacks, run `\(unmount)` on the host",
           "run `kubewright reboot \(host.name)`",
         ]

@@ -12,6 +12,11 @@ enum ProgramBroken: HostRule {
     let programs: [HostProbes.Program] = sample.probes.programs
     guard let first = programs.first else { return [] }
     let packages: [String] = programs.compactMap(\.package)
+    // Preflight checks run the same programs, and misread their failure. Without systemctl, all
+    // services look stopped.
+    let misread: [Subsystem] =
+      host.conflicts.map { .machine(host.name, what: $0.failure.what) }
+      + (programs.contains { $0.name == "systemctl" } ? [.host(host.name)] : [])
     return [
       Finding(
         .broken,
@@ -19,8 +24,7 @@ enum ProgramBroken: HostRule {
         "cannot run \(programs.map(\.name).brief)"
           + (first.file == first.name ? "" : ", because of \(first.file)"),
         evidence: programs.prefix(3).map { "\($0.file): \($0.error)" }.distinct,
-        // Preflight checks run the same programs, and misread their failure.
-        explains: host.conflicts.map { .machine(host.name, what: $0.failure.what) },
+        explains: misread,
         repair: packages.count < programs.count ? Remedies.up + ", which restores its files" : nil,
         remedies: packages.isEmpty ? [] : ["on the host, " + host.reinstalling(packages)]
       )

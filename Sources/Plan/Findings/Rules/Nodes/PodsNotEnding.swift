@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Facts
-
 /// A node is Ready, but does not remove deleted pods, so StatefulSets do not replace them.
 enum PodsNotEnding: HostRule {
   static let name: String = "pods-not-ending"
@@ -9,9 +7,7 @@ enum PodsNotEnding: HostRule {
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
     -> [Finding]
   {
-    guard let pods = evidence.api.value?.overduePods[host.facts?.nodeName ?? host.name] else {
-      return []
-    }
+    guard let pods = evidence.api.value?.overduePods[host.nodeName] else { return [] }
     var finding: Finding = Finding(
       .broken,
       .machine(host.name, what: name),

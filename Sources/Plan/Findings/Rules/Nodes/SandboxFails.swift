@@ -10,20 +10,23 @@ enum SandboxFails: HostRule {
     -> [Finding]
   {
     let pods: [StuckPod] = (host.node?.stuckPods ?? []).filter(\.lacksSandbox)
-    guard let pod = pods.first(where: \.isPlain) ?? pods.first else { return [] }
-    let namespace: String = pod.namespace
-    let why: String = pod.message
+    let pod: StuckPod? = pods.first(where: \.isPlain) ?? pods.first
+    let loss: String? = sample.probes.lostImage.map {
+      "the image \($0) is gone, and no pod starts unless the host can pull it"
+    }
+    guard pod != nil || loss != nil else { return [] }
+    let namespace: String = pod?.namespace ?? ""
     // The node is not blamed if only one application's pods fail, which may request something
     // impossible.
     let isNode: Bool =
-      pod.isPlain || pods.contains { $0.namespace != namespace } || namespace == "kube-system"
-      || namespace.hasPrefix("kubewright-verify-")
+      loss != nil || pod?.isPlain == true || pods.contains { $0.namespace != namespace }
+      || namespace == "kube-system" || namespace.hasPrefix("kubewright-verify-")
     return [
       Finding(
         isNode ? .broken : .advice,
         .pods(host.name),
         isNode ? "cannot start new pods" : "cannot start a pod in the namespace \(namespace)",
-        evidence: [why],
+        evidence: [loss, pod?.message].compactMap(\.self),
         repair: isNode ? Remedies.up + ", which restores plugins, images and settings" : nil,
         remedies: [
           isNode ? nil : "`kubewright verify` shows whether other pods start there",
