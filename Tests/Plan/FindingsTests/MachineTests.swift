@@ -94,10 +94,10 @@ struct MachineTests {
       mkdir -p $blobs kubelet
       echo a >"$blobs/$(echo a | sha256sum | cut -c 1-64)"; echo a >$blobs/0
       printf '{"\303\244":\t1}\n' >kubelet/a_state; printf '{\0}' >kubelet/b_state
-      damaged_files | sed 's,.*/,,'
+      : >kubelet/c_state; damaged_files | sed 's,.*/,,'
       """#
     let text: String = "cd \(Shell.quote(scratch.path))\n\(library)\n\(script)"
-    #expect(try await Command.run(shell + ["-c", text]).output == "0\nb_state\n")
+    #expect(try await Command.run(shell + ["-c", text]).output == "0\nb_state\nc_state\n")
   }
 
   @Test(.needsLinux, .needsPackages, arguments: shells)

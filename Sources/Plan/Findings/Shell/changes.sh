@@ -70,12 +70,13 @@ lost_files() {
   done | head -n 20
 }
 
-# damaged_files: a blob is named after its digest, and a state in JSON has no control characters.
+# damaged_files: a blob is named after its digest, and a state in JSON is text.
 damaged_files() {
   find /var/lib/containerd/io.containerd.content.v1.content/blobs/sha256 -type f -size -128 | head -n 500 \
     | xargs -r sha256sum | awk '!index($2, $1) { print "damaged", $2 }'
   for file in /var/lib/kubelet/*_state /var/lib/cni/results/* /var/lib/containerd/io.containerd.grpc.v1.cri/*/*/status; do
-    [ ! -f "$file" ] || [ "$(tr -d '\11\12\15\40-\377' <"$file" | wc -c)" = 0 ] || echo "damaged $file"
+    [ -f "$file" ] || continue
+    if [ ! -s "$file" ] || [ "$(tr -d '\11\12\15\40-\377' <"$file" | wc -c)" != 0 ]; then echo "damaged $file"; fi
   done
 }
 
