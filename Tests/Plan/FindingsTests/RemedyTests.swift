@@ -1,11 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
-import Foundation
 import Testing
 import Values
 
 @testable import Findings
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
 
 /// Remedies that are commands.
 struct RemedyTests {
@@ -29,7 +34,7 @@ struct RemedyTests {
 
   @Test func aScenarioRunsTheCommandsOfEachRule() throws {
     let rows: [[String]] = try Self.lines(of: "Support/remedies.txt").map {
-      $0.components(separatedBy: " | ")
+      $0.split(separator: " | ").map(String.init)
     }
     let printed: [Finding] = (RuleTests.cases + RuleTests.general + RuleTests.operations).flatMap {
       var fixture = ClusterFixture()
