@@ -61,7 +61,7 @@ struct KnownError {
       texts: ofImageStore,
       remedy: "containerd's files and records disagree: \(Remedies.rebuildCommand("HOST"))"
     ),
-    // A crash leaves empty files in /var/lib/cni/results, and no reboot removes them.
+    // A crash can leave empty or partial files in /var/lib/cni/results.
     Self(
       texts: ["cached result: "],
       remedy: "the pod network's records are damaged: \(Remedies.rebuildCommand("HOST"))"

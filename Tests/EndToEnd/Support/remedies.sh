@@ -15,11 +15,10 @@ hold_pods() {
     && kubectl delete pod kept store-0 --wait=false
 }
 
-# The file system is the host's own, and its next boot mounts it again. Without the sync, the records of
-# new pods would be lost, and only a rebuild could end those pods.
+# The file system is the host's own, and its next boot mounts it again. The newest records of pods are lost.
 abort_disk() {
   on node-2 findmnt -n -o SOURCE /var/lib | grep -x '/dev/loop[0-9]*' \
-    && on node-2 sh -c 'sync -f /var/lib && mount -o remount,errors=remount-ro /var/lib && mount -o remount,abort /var/lib'
+    && on node-2 sh -c 'mount -o remount,errors=remount-ro /var/lib && mount -o remount,abort /var/lib'
 }
 
 # start_store: a StatefulSet's pod runs on node-2, and may move.

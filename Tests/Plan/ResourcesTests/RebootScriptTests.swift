@@ -21,4 +21,14 @@ import Testing
     #expect(result.output.contains("reboot") == reboots, "\(result)")
     #expect(result.error.contains("another run") == !reboots, "\(result)")
   }
+
+  @Test(arguments: Userland.allCases, [[], ["", "{}"]])
+  func onlyEmptyRecordsGoAfterABoot(_ userland: Userland, _ records: [String]) async throws {
+    let sandbox = try await Sandbox(userland)
+    func path(_ record: String) -> String { "/var/lib/cni/results/pod-\(record.count)" }
+    for record in records { try sandbox.write(record, to: path(record)) }
+    let result = try await sandbox.run(OSMaintenance.finishBoot.script(cluster: "test"))
+    #expect(result.exitCode == 0, "\(result)")
+    #expect(records.filter { sandbox.exists(path($0)) } == records.filter { !$0.isEmpty })
+  }
 }

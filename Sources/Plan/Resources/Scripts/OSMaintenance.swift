@@ -7,6 +7,8 @@ package enum OSMaintenance: Sendable, Equatable {
   case updatePackages(manager: String)
   /// Reboots the host, unless its boot ID shows that it has already rebooted.
   case reboot(from: String)
+  /// Removes the records of pods that a disk error has left empty.
+  case finishBoot
 
   private static let functions = Shell.library(PackageResources.maintenance_sh)
 
@@ -20,6 +22,8 @@ package enum OSMaintenance: Sendable, Equatable {
     switch self {
     case .updatePackages(let manager):
       return Self.step(["update_packages", manager], of: cluster)
+    case .finishBoot:
+      return "\(Shell.setting)\n\(Self.functions)\ndrop_empty_records </dev/null\n"
     case .reboot(let boot):
       // A reboot may be the repair of a full or read-only disk, so it must not need the lock itself.
       return """

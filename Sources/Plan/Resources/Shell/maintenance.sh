@@ -72,3 +72,8 @@ end_boot() {
   [ "$(current_boot)" = "$1" ] || return 0
   systemctl reboot || [ -z "$(current_boot)" ]
 }
+
+# drop_empty_records: the runtime can end a pod without its cached CNI result, but not with an empty one.
+drop_empty_records() {
+  for file in /var/lib/cni/results/*; do [ -s "$file" ] || rm -f "$file"; done
+}

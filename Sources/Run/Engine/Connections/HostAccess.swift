@@ -191,7 +191,8 @@ struct ScriptedHost: HostAccess {
   package func run(_ work: OSMaintenance, of cluster: String, _ events: @escaping EventSink)
     async throws -> ScriptResult
   {
-    let deadline: Duration = if case .reboot = work { Self.readDeadline } else { .seconds(3600) }
+    let deadline: Duration =
+      if case .updatePackages = work { .seconds(3600) } else { Self.readDeadline }
     return try await transport.runLocked(
       work.script(cluster: cluster),
       deadline: deadline,

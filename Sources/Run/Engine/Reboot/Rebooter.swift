@@ -84,6 +84,8 @@ struct Rebooter: Sendable {
       return "it is shutting down"
     }
     await events(.note("\(host): has booted"))
+    // The following waits report a host or a pod that still fails.
+    _ = try? await member.access.run(.finishBoot, of: observedState.cluster.name, events)
   }
 
   /// Waits for the hosts that an interrupted run has told to reboot.
