@@ -1,5 +1,5 @@
 # SPDX-License-Identifier: Apache-2.0
-# Parts of the scenario status-findings: pods that do not end, restarts that would do harm, and the rarer remedies.
+# Parts of the scenario status-findings: pods that do not end, restarts that would cause an outage, and the rarer remedies.
 # shellcheck shell=sh disable=SC2154,SC2034 # it shares variables with the scenario
 
 # start_on NODE NAME [METADATA] [SPEC]: starts a pod with a grace period of one second.
