@@ -22,7 +22,7 @@ package struct ComparisonScope: Sendable {
   /// The identities to compare; nil for all.
   var only: Set<String>?
   /// The objects that are neither changed nor removed.
-  var held: Set<String> = []
+  var skippedObjects: Set<String> = []
   /// The objects in which fields set by Kubernetes operators do not count as differences.
   var settled: Set<String> = []
   var hooks: [APIObject] = []
@@ -77,6 +77,6 @@ package struct ComparisonScope: Sendable {
   }
 
   private func isCompared(_ object: APIObject) -> Bool {
-    only?.contains(object.identity) != false && !held.contains(object.identity)
+    only?.contains(object.identity) != false && !skippedObjects.contains(object.identity)
   }
 }

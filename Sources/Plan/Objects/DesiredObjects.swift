@@ -29,7 +29,7 @@ package struct DesiredObjects: Sendable {
   package var sharedKeys = SharedKeys()
   /// The only CAs that extension API servers may trust; nil if others may stay.
   package var authorities: PKIBundle?
-  package var held = SkippedObjects()
+  package var skippedObjects = SkippedObjects()
 
   package var releases: [Release] { order.charts.map(\.release) }
   private var hooks: [Hook] { releases.flatMap { $0.hooksBefore + $0.hooksAfter } }
@@ -41,7 +41,7 @@ package struct DesiredObjects: Sendable {
     return ComparisonScope(
       wanted: [.objects: own, .addons: order.objects.map(\.asMember)],
       only: chosen,
-      held: held.identities,
+      skippedObjects: skippedObjects.identities,
       settled: Set(releases.filter(\.guessesOperators).flatMap(\.everything).map(\.identity)),
       hooks: hooks.map(\.object) + releases.flatMap(\.deleteHooks),
       pruning: pruning,
@@ -64,17 +64,17 @@ package struct DesiredObjects: Sendable {
     // start.
     let awaited: [APIObject] = releases.contains(where: \.isDue) ? comparison.withoutKind : []
     for (object, _, failure) in comparison.rejected where !awaited.contains(object) {
-      held.add(object, of: order, rejectedWith: failure)
+      skippedObjects.add(object, of: order, rejectedWith: failure)
     }
     for (object, failure) in comparison.needingRoom where !prunes {
-      held.add(object, of: order, rejectedWith: failure)
+      skippedObjects.add(object, of: order, rejectedWith: failure)
     }
   }
 
   /// Whether objects that have left the spec are removed.
   ///
   /// They are kept while any object is skipped, because that object may be their replacement.
-  private var prunes: Bool { !keepsOthers && held.reasons.isEmpty }
+  private var prunes: Bool { !keepsOthers && skippedObjects.reasons.isEmpty }
 
   /// Returns the plan's lines for add-ons, manifests and charts; the first `ready` charts can be
   /// applied.
@@ -91,7 +91,7 @@ package struct DesiredObjects: Sendable {
       found[object.identity] = .creation(object)
       found[object.identity]?.note = "if this run brings its kind"
     }
-    found = found.filter { !held.identities.contains($0.key) }
+    found = found.filter { !skippedObjects.identities.contains($0.key) }
     let ofCharts = Prerequisites(
       changing: releases.flatMap(\.objects).filter { found[$0.identity] != nil }
     )
@@ -112,7 +112,7 @@ package struct DesiredObjects: Sendable {
           || $0.name == PublishedAuthorities.title
       }
     ) { found[$0.identity] }
-    lines.removeAll { $0.chart.map(held.releases.contains) == true }
+    lines.removeAll { $0.chart.map(skippedObjects.releases.contains) == true }
     let urgent: Set<String> = comparison.urgentRemovals
     for index in lines.indices where urgent.contains(lines[index].identity) {
       lines[index].followsRollouts = false
@@ -155,7 +155,7 @@ package struct DesiredObjects: Sendable {
 
   /// The plan's lines while the API is down, when it is unknown which Jobs and hooks have run.
   package func repairs(before charts: [ChartSpec]) -> [Stage: [ObjectChange]] {
-    let known = creations.mapValues { $0.filter { $0.turn != .nextPlan } }
+    let known = creations.mapValues { $0.filter { $0.phase != .nextPlan } }
     var changes = known.mapValues { changes in
       changes.filter { !$0.runsOrReplaces }.map { change in
         var change = change

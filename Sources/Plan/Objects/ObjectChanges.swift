@@ -21,15 +21,15 @@ extension ChartOrder {
   ) -> [ObjectChange] {
     var lines = first.filter { !late.contains($0.identity) }.compactMap(change)
     for (index, (release, followers)) in charts.enumerated() {
-      func changes(in turn: ObjectChange.Phase) -> [ObjectChange] {
-        switch turn {
+      func changes(in phase: ObjectChange.Phase) -> [ObjectChange] {
+        switch phase {
         case .release: release.isDue ? [.completing(release)] : []
         case .definitions: release.definitions.compactMap(change)
         case .hooksBefore: release.hooksBefore.map(ObjectChange.running)
         case .objects: release.objects.compactMap(change)
         case .hooksAfter: release.hooksAfter.map(ObjectChange.running)
         case .deleteHooks, .removals:
-          removals.filter { $0.chart == release.spec.release && $0.turn == turn }
+          removals.filter { $0.chart == release.spec.release && $0.phase == phase }
         case .earlyRemovals: []
         case .nextPlan: index < ready || release.isDue ? [] : [.unknown(release.spec.title)]
         }
@@ -63,15 +63,15 @@ extension [ObjectChange] {
     line.chart = next.chart
     line.isAwaited = next.isAwaited
     line.followsRollouts = false
-    line.turn = next.turn == .nextPlan ? .nextPlan : .earlyRemovals
+    line.phase = next.phase == .nextPlan ? .nextPlan : .earlyRemovals
     line.note = TerminalText.escape("first, because \(next.name) needs \(resource)")
     insert(line, at: place)
   }
 
-  func made(in turn: ObjectChange.Phase, by release: Release? = nil) -> Self {
+  func made(in phase: ObjectChange.Phase, by release: Release? = nil) -> Self {
     map { change in
       var change = change
-      change.turn = turn
+      change.phase = phase
       change.chart = release?.spec.release ?? change.chart
       if let release { change.isAwaited = release.spec.waits }
       return change
@@ -104,7 +104,7 @@ extension ObjectChange {
       summary: "the next plan shows whether it changes",
       reason: "That depends on the cluster as this plan leaves it."
     )
-    change.turn = .nextPlan
+    change.phase = .nextPlan
     change.parts = []
     return change
   }

@@ -31,23 +31,24 @@ package struct SkippedObjects: Sendable {
   package init(_ order: ChartOrder, live: [JSONValue?]) {
     for case (let name, let namespace?) in zip(Self.namespaces(of: order), live)
     where namespace["metadata"]?["deletionTimestamp"]?.string != nil {
-      let titles: [String] = hold(in: order) { Self.namespace(of: $0) == name }
+      let titles: [String] = skip(in: order) { Self.namespace(of: $0) == name }
       reasons.append(Self.reason(name, namespace, holding: titles))
     }
   }
 
   mutating func add(_ object: APIObject, of order: ChartOrder, rejectedWith failure: Failure) {
-    let titles: [String] = hold(in: order) { $0.identity == object.identity }
+    let titles: [String] = skip(in: order) { $0.identity == object.identity }
     reasons.append(
       titles.count > 1 ? failure.adding(remedy: "until then, \(titles[0]) is left out") : failure
     )
   }
 
   /// Returns the titles of the newly skipped charts and objects, charts first.
-  private mutating func hold(in order: ChartOrder, where isHeld: (APIObject) -> Bool) -> [String] {
-    var objects: [APIObject] = order.objects.filter(isHeld)
+  private mutating func skip(in order: ChartOrder, where isSkipped: (APIObject) -> Bool) -> [String]
+  {
+    var objects: [APIObject] = order.objects.filter(isSkipped)
     var charts: [String] = []
-    for (release, followers) in order.charts where release.everything.contains(where: isHeld) {
+    for (release, followers) in order.charts where release.everything.contains(where: isSkipped) {
       objects += release.everything + followers
       releases.insert(release.spec.release)
       charts.append(release.spec.title)

@@ -31,13 +31,13 @@ struct ClientScript {
   }
 
   private func report(
-    _ question: PodReport.Query,
+    _ query: PodReport.Query,
     mark: String = "",
     tries: Int? = nil,
     seconds: Int? = nil,
     _ command: String...
   ) -> String {
-    let label = mark + question.words.joined(separator: " ")
+    let label = mark + query.words.joined(separator: " ")
     // A test with its own number of tries may be expected to fail.
     let seconds: Int = seconds ?? (tries == nil ? self.seconds : 0)
     return Shell.command(["report", label, String(tries ?? self.tries), String(seconds)] + command)

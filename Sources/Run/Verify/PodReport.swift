@@ -102,9 +102,9 @@ struct PodReport {
   var end: String { lines.last.map { Check.brief($0.joined(separator: " ")) } ?? "nothing" }
 
   /// Returns the result of a test; nil if the log has none.
-  func answer(to question: Query) -> Response? {
+  func answer(to query: Query) -> Response? {
     lines.first {
-      $0.count >= 3 && $0.starts(with: question.words) && ["ok", "failed"].contains($0[2])
+      $0.count >= 3 && $0.starts(with: query.words) && ["ok", "failed"].contains($0[2])
     }
     .map { Response(succeeded: $0[2] == "ok", words: Array($0.dropFirst(3))) }
   }
@@ -112,9 +112,9 @@ struct PodReport {
   /// Returns a check for each query; a missing result is a failure.
   ///
   /// `tunnel` has the ports that carry pod traffic between nodes.
-  func checks(of questions: [Query], from source: String, tunnel: [String] = []) -> [Check] {
-    questions.compactMap { question in
-      let answer = answer(to: question)
+  func checks(of queries: [Query], from source: String, tunnel: [String] = []) -> [Check] {
+    queries.compactMap { query in
+      let answer = answer(to: query)
       func check(
         _ area: String,
         _ subject: String,
@@ -128,7 +128,7 @@ struct PodReport {
           answer == nil ? "not tried: the pod ended too early" : passed ? good : bad + error
         return Check(area: area, subject: subject, passed: passed, detail: detail)
       }
-      return switch question {
+      return switch query {
       case .pod(let node) where self.answer(to: .large(node: node))?.succeeded == false:
         Check(
           area: "pod",

@@ -101,7 +101,7 @@ struct WorkloadChecks: Sendable {
         of: "client-\(host.name)",
         with: guarded.isEmpty ? nil : "server-\(host.name)",
         from: "pod on \(host.name)",
-        questions(to: peers(of: index)) + (isOutside ? [.outside] : []),
+        queries(to: peers(of: index)) + (isOutside ? [.outside] : []),
         others: peers(of: index).map(\.name).filter { $0 != host.name }
       )
       let all: [Check] = (whole.map { [log($0, on: host)] } ?? []) + ofPod + ofHost
@@ -269,7 +269,7 @@ struct WorkloadChecks: Sendable {
     of name: String,
     with partner: String? = nil,
     from source: String,
-    _ questions: [PodReport.Query],
+    _ queries: [PodReport.Query],
     others: [String] = []
   ) async throws -> ([Check], PodReport?) {
     do {
@@ -283,9 +283,9 @@ struct WorkloadChecks: Sendable {
       let ports: [OpenPort] = own + cluster.presetPorts.filter { $0.clients == .tunnelEnds }
       let tunnel: [String] = ports.map { "\($0.range())/\($0.transport)" }
       func checks(_ part: PodReport, _ asked: [PodReport.Query], _ source: String) -> [Check] {
-        asked.flatMap { question in
-          part.checks(of: [question], from: source, tunnel: tunnel).map {
-            $0.involving(question.node)
+        asked.flatMap { query in
+          part.checks(of: [query], from: source, tunnel: tunnel).map {
+            $0.involving(query.node)
           }
         }
           + [address.check(part, peers: others, from: source)].compactMap(\.self)
@@ -293,11 +293,11 @@ struct WorkloadChecks: Sendable {
       let second = cluster.network.byFamily.dropFirst().flatMap { network in
         checks(
           report.ofSecondFamily,
-          questions.filter(\.isOfFamily),
+          queries.filter(\.isOfFamily),
           "\(source) over \(network.isIPv6 ? "IPv6" : "IPv4")"
         )
       }
-      return (checks(report, questions, source) + second, report)
+      return (checks(report, queries, source) + second, report)
     } catch let pull as PullFailure {
       return ([Self.refused("log of \(name)", Failure(.step, pull.description))], nil)
     } catch let failure as Failure {
@@ -324,7 +324,7 @@ struct WorkloadChecks: Sendable {
   }
 
   /// The tests of a client in the pod network.
-  private func questions(to peers: [HostSpec]) -> [PodReport.Query] {
+  private func queries(to peers: [HostSpec]) -> [PodReport.Query] {
     peers.map { .pod(node: $0.name) } + (guarded.isEmpty ? [] : [.dial])
       + guarded.map { .etcd(host: $0.name) } + [.service]
       + names.map { .name($0) } + (names.isEmpty ? [] : [.serviceName])

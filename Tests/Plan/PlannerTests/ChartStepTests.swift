@@ -11,7 +11,7 @@ import Values
 
 /// The steps and the further plans that follow from the changes of charts.
 @Suite struct ChartStepTests {
-  private func observedState(_ turns: [ObjectChange.Phase], _ action: Change.Action = .update)
+  private func observedState(_ phases: [ObjectChange.Phase], _ action: Change.Action = .update)
     -> ObservedState
   {
     var cluster = ClusterSpec(
@@ -23,9 +23,9 @@ import Values
     cluster.charts = [ChartSpec(name: "db", namespace: "shop")]
     var observedState = ObservedState(cluster)
     observedState.running = RunningCluster()
-    observedState.objects[.addons] = turns.map { turn in
-      var change = ObjectChange(action: action, name: "\(turn)", summary: "", reason: "")
-      change.turn = turn
+    observedState.objects[.addons] = phases.map { phase in
+      var change = ObjectChange(action: action, name: "\(phase)", summary: "", reason: "")
+      change.phase = phase
       change.chart = "shop/db"
       return change
     }
@@ -44,8 +44,8 @@ import Values
   ]
 
   @Test(arguments: cases)
-  func steps(_ turns: [ObjectChange.Phase], _ names: String, _ next: ClusterPlan.Next) throws {
-    let plan = try Planner.plan(observedState(turns), for: .up)
+  func steps(_ phases: [ObjectChange.Phase], _ names: String, _ next: ClusterPlan.Next) throws {
+    let plan = try Planner.plan(observedState(phases), for: .up)
     let found = plan.steps.filter { $0.stage == .addons }.map(\.description.name)
     #expect(found.joined(separator: " ") == "begin " + names)
     #expect(plan.next == next)
@@ -80,8 +80,8 @@ import Values
   }
 
   @Test(arguments: [[], [.objects], [.nextPlan]] as [[ObjectChange.Phase]])
-  func aLostNodeIsDeletedBeforeAnyWait(turns: [ObjectChange.Phase]) throws {
-    var now = observedState(turns)
+  func aLostNodeIsDeletedBeforeAnyWait(phases: [ObjectChange.Phase]) throws {
+    var now = observedState(phases)
     now.lostNodes = ["c"]
     let plan = try Planner.plan(now, for: .up)
     let actions: [Step.Action] = plan.steps.map(\.action)

@@ -78,10 +78,10 @@ struct EtcdUpgradeTests {
     ("3.5.35", 34, "abc", "a"), ("3.6.5", 34, "abc", ""),
   ])
   func aSnapshotPrecedesEachMinor(etcd: String, minor: Int, healthy: String, host: String) throws {
-    let parts = RunTargets(
+    let targets = RunTargets(
       observedState: try observedState(etcd: etcd, minor: minor, healthy: healthy),
       stages: []
     )
-    #expect(parts.saveEtcd.flatMap(\.hosts).joined() == host)
+    #expect(targets.saveEtcd.flatMap(\.hosts).joined() == host)
   }
 }

@@ -113,7 +113,7 @@ import Foundation
 
   @Test(arguments: [true, false]) func aDeletionFollowsTheRollouts(follows: Bool) throws {
     var removal = ObjectChange(action: .remove, name: "deployment/old", summary: "", reason: "")
-    removal.turn = .removals
+    removal.phase = .removals
     removal.followsRollouts = follows
     var observedState = observedState([])
     observedState.objects = [.addons: [removal]]

@@ -80,7 +80,7 @@ final class ChartCluster: Sendable {
     observedState = observedState.adding(warnings: releases.flatMap(\.warnings))
     let found = try await ComparisonReader(api: api).changes(of: desired)
     // The command line shows these, and exits with 1.
-    guard found.held.reasons.isEmpty else { throw Failures(found.held.reasons) }
+    guard found.skippedObjects.reasons.isEmpty else { throw Failures(found.skippedObjects.reasons) }
     observedState.objects = found.lines
     return (observedState, desired)
   }

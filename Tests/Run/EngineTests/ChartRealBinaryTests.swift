@@ -219,7 +219,7 @@ private struct Shop {
       """,
     ]
     let charts = try templates.sorted { $0.key < $1.key }.map { try small($0.key, of: $0.value) }
-    let later = try await cluster.plan(charts).filter { $0.turn == .nextPlan }
+    let later = try await cluster.plan(charts).filter { $0.phase == .nextPlan }
     #expect(later.map(\.name) == ["chart/user -n shop", "shelf/user"])
     try await cluster.up(charts)
     #expect(try await cluster.api.get("/apis/other.example/v1/shelves/user") != nil)

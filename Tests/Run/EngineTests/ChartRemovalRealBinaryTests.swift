@@ -73,7 +73,7 @@ private struct LeavingShop {
     try await cluster.api.delete(store)
     _ = try await cluster.api.merge(["data": ["hooks.shop.shop": .null]], into: ApplySet.path)
     #expect(try await cluster.plan([]).last?.note?.contains("an earlier Kubewright") == true)
-    #expect(try await cluster.plan([chart]).map(\.turn) == [.deleteHooks])
+    #expect(try await cluster.plan([chart]).map(\.phase) == [.deleteHooks])
     #expect(try await cluster.up([chart]) == [])
     #expect(try await cluster.plan([chart]) == [])
 

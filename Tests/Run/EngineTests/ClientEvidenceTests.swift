@@ -68,8 +68,8 @@ struct ClientEvidenceTests {
       Step(action: .reboot(isIfNeeded: false), hosts: ["cp"]),
       Step(action: .reboot(isIfNeeded: false), hosts: ["a"]),
     ]
-    let turns = steps.map { WatchBaseline.turn(before: $0, servers: ["cp"]) }
-    #expect(turns == [.count, .discard, .count, .keep])
+    let phases = steps.map { WatchBaseline.phase(before: $0, servers: ["cp"]) }
+    #expect(phases == [.count, .discard, .count, .keep])
   }
 
   /// After four restarts of its API server, a kubelet of 1.33 saw an eviction 100 s after the last one.

@@ -131,10 +131,10 @@ private struct Cluster {
       into: "/api/v1/namespaces/stuck/status"
     )
     var desired = try desired(namespace + map("moves", in: "stuck") + map("other", in: "default"))
-    desired.held = try await reader.held(in: desired.order)
+    desired.skippedObjects = try await reader.skippedObjects(in: desired.order)
     let lines = try await reader.changes(of: desired).lines
     #expect(lines[.addons]?.map(\.name) == ["configmap/other -n default"])
-    let reason = try #require(desired.held.reasons.first).description
+    let reason = try #require(desired.skippedObjects.reasons.first).description
     for part in ["metrics is down", "configmap/moves -n stuck", "kubectl get apiservices"] {
       #expect(reason.contains(part))
     }

@@ -51,8 +51,8 @@ struct ReplicasTests {
     var record = StateRecord()
     record.replicas = [ReadyPodCounts(of: Self.pods("db0+"), among: Self.pods("db0+"), on: ["a"])]
     let all: [ReadyPodCounts] = try StateRecord(JSONEncoder().encode(record), of: "").replicas ?? []
-    #expect(ReplicaHealthCheck.due(all, .before, [host], held: [held]).count == before)
-    #expect(ReplicaHealthCheck.due(all, .after, [host], held: [held]).count == after)
+    #expect(ReplicaCheck.due(all, .before, [host], held: [held]).count == before)
+    #expect(ReplicaCheck.due(all, .after, [host], held: [held]).count == after)
   }
 
   @Test(arguments: [true, false]) func onlyACordonPostponesTheWait(isCordoned: Bool) {
@@ -60,9 +60,9 @@ struct ReplicasTests {
     var nodes: [String: NodeStatus] = [:]
     nodes["a"] = NodeStatus(["metadata": ["name": "a"], "spec": spec])
     #expect(
-      ReplicaHealthCheck.closed(["a", "b"], nodes: nodes) == (isCordoned ? ["a", "b"] : ["b"])
+      ReplicaCheck.closed(["a", "b"], nodes: nodes) == (isCordoned ? ["a", "b"] : ["b"])
     )
-    #expect(ReplicaHealthCheck.closed(["a", "b"], nodes: nil).isEmpty)
+    #expect(ReplicaCheck.closed(["a", "b"], nodes: nil).isEmpty)
   }
 
   @Test func onlyARepairGoesOnWithoutACount() async throws {
@@ -70,9 +70,9 @@ struct ReplicasTests {
       SecureClient.Reply(status: path == "/readyz" ? 200 : 503, body: [])
     }
     let healthCheck = HealthCheck(clients: clients) { _ in }
-    #expect(try await ReplicaHealthCheck.count(on: ["a"], isRepair: true, healthCheck) == nil)
+    #expect(try await ReplicaCheck.count(on: ["a"], isRepair: true, healthCheck) == nil)
     await #expect(throws: Failure.self) {
-      try await ReplicaHealthCheck.count(on: ["a"], isRepair: false, healthCheck)
+      try await ReplicaCheck.count(on: ["a"], isRepair: false, healthCheck)
     }
   }
 

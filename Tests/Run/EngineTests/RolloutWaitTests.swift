@@ -117,14 +117,14 @@ import Values
       return SecureClient.Reply(status: isUp ? 200 : status, body: Array("{}".utf8))
     }
     let pending = ObjectComparison.Pending(object: object, path: "/a", change: .creation(object))
-    let application = ObjectWriter(
+    let writer = ObjectWriter(
       method: .serverSide,
       prerequisites: Prerequisites(changing: []),
       events: { _ in },
       webhookTimeout: HealthCheck.defaultTimeout
     )
     let result: Void? = try? await Time.$source.withValue(time) {
-      try await application.apply(pending, KubernetesAPI(client: client))
+      try await writer.apply(pending, KubernetesAPI(client: client))
     }
     #expect((result != nil) == isApplied)
   }
@@ -137,13 +137,13 @@ import Values
       return SecureClient.Reply(status: query == "/a" ? 404 : 403, body: answer.encoded)
     }
     let pending = ObjectComparison.Pending(object: hook, path: "/a", change: .creation(hook))
-    let application = ObjectWriter(
+    let writer = ObjectWriter(
       method: .serverSide,
       prerequisites: Prerequisites(changing: []),
       events: { _ in }
     )
     let found = await #expect(throws: Failure.self) {
-      try await application.apply(pending, KubernetesAPI(client: client))
+      try await writer.apply(pending, KubernetesAPI(client: client))
     }
     let text = try #require(found).description
     #expect(text.contains("denied") && !text.contains("correct-horse"))

@@ -5,12 +5,12 @@ import Testing
 @testable import Verify
 
 @Suite struct PodReportTests {
-  private let questions: [PodReport.Query] = [
+  private let queries: [PodReport.Query] = [
     .pod(node: "a"), .pod(node: "b"), .dial, .etcd(host: "a"), .service,
   ]
 
   private func verdicts(_ log: String) -> [Bool] {
-    PodReport(log: log).checks(of: questions, from: "pod on a").map(\.passed)
+    PodReport(log: log).checks(of: queries, from: "pod on a").map(\.passed)
   }
 
   @Test func allChecksPass() {
@@ -38,7 +38,7 @@ import Testing
     ),
   ])
   func aBadAnswerFailsOnlyItsCheck(log: String, index: Int, detail: String) {
-    let checks = PodReport(log: log).checks(of: questions, from: "pod on a")
+    let checks = PodReport(log: log).checks(of: queries, from: "pod on a")
     #expect(checks.indices.filter { !checks[$0].passed } == [index])
     #expect(checks[index].detail == detail)
   }
@@ -51,7 +51,7 @@ import Testing
 
   @Test(arguments: ["", "end", "pod a", "\u{0}\u{1}", "wget: applet not found\n"])
   func missingAnswersFail(log: String) {
-    let checks = PodReport(log: log).checks(of: questions, from: "pod on a")
+    let checks = PodReport(log: log).checks(of: queries, from: "pod on a")
     #expect(checks.allSatisfy { !$0.passed && $0.detail == "not tried: the pod ended too early" })
   }
 
@@ -59,7 +59,7 @@ import Testing
     let log =
       "pod a ok\nsecond pod a failed\nservice servers failed\nsecond service servers ok b\nend\n"
     let report = PodReport(log: log)
-    let asked = questions.filter(\.isOfFamily)
+    let asked = queries.filter(\.isOfFamily)
     #expect(asked == [.pod(node: "a"), .pod(node: "b"), .service])
     #expect(report.checks(of: asked, from: "pod on a").map(\.passed) == [true, false, false])
     #expect(

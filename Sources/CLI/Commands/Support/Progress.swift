@@ -55,7 +55,7 @@ actor Progress {
     case .transferring where steps.text != nil: return
     case .transferring(let transfer):
       let verb =
-        switch transfer.way {
+        switch transfer.direction {
         case .download: "downloading binaries on"
         case .upload: "sending binaries to"
         case .copy: "copying binaries to"

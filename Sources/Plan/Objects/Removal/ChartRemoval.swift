@@ -15,7 +15,7 @@ package struct ChartRemoval: Sendable {
     package let event: DeleteHooks.Event
     package let hooks: [Hook]
 
-    package var turn: ObjectChange.Phase { event == .before ? .hooksBefore : .hooksAfter }
+    package var phase: ObjectChange.Phase { event == .before ? .hooksBefore : .hooksAfter }
   }
 
   /// The removals of objects and of stored hooks, in their order.
@@ -159,7 +159,7 @@ extension ChartRemoval.Hooks {
   fileprivate var lines: [ObjectChange] {
     hooks.map { hook -> ObjectChange in
       var change = ObjectChange.running(hook)
-      change.turn = turn
+      change.phase = phase
       change.chart = chart.release
       let detail = "this \(hook.event) hook may delete the data of \(chart.title)"
       if hook.runs { change.losses = [Loss(.deleteHook, change.name, detail: detail)] }

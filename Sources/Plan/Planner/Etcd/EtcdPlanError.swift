@@ -7,7 +7,7 @@ package import Values
 package enum EtcdPlanError {
   /// `hasQuorum` tells whether the current cluster can continue without the `strays`.
   static func twoClusters(_ clusters: EtcdClusters, strays: [String], hasQuorum: Bool) -> Failure {
-    let way: Remedy =
+    let remedy: Remedy =
       switch clusters.holders.first {
       case nil: "run \(.restoreBackup), or \(.restoreFrom(strays[0])) to continue with this data"
       case _ where hasQuorum: resetMember(strays[0])
@@ -22,7 +22,7 @@ package enum EtcdPlanError {
       .state,
       "the etcd hosts belong to two clusters",
       why: strays.map { "\($0) is \(clusters.problems[$0] ?? "")" }.joined(separator: "\n"),
-      remedy: Remedy("\(first), \(way)")
+      remedy: Remedy("\(first), \(remedy)")
     )
   }
 

@@ -17,12 +17,12 @@ struct EtcdRecoverySources: Sendable {
 
   /// Returns the ways to restore; members usually have newer data than snapshots.
   func remedy() -> Remedy {
-    var way: Remedy = "run \(.restoreBackup)"
-    if let snapshot { way = "\(snapshot); or \(way)" }
-    guard let holder = holders.first else { return way }
+    var remedy: Remedy = "run \(.restoreBackup)"
+    if let snapshot { remedy = "\(snapshot); or \(remedy)" }
+    guard let holder = holders.first else { return remedy }
     return
       """
-      continue with the data of one member: \(.restoreFrom(holder)); or \(way) (`kubewright \
+      continue with the data of one member: \(.restoreFrom(holder)); or \(remedy) (`kubewright \
       status` shows which is newest)
       """
   }

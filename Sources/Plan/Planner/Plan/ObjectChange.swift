@@ -29,7 +29,7 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var identity = ""
   /// The release whose steps make the change: `NAMESPACE/NAME`.
   package var chart: String?
-  package var turn = Phase.objects
+  package var phase = Phase.objects
   /// Whether the run waits for the rollout of its chart.
   package var isAwaited = true
   /// Whether this is a removal that waits until the end, when the replacing workloads are running.

@@ -7,23 +7,23 @@ import Values
 
 /// Orders the steps of `kubewright reboot`.
 struct RebootOrder {
-  private let choice: RebootSelection
+  private let selection: RebootSelection
   private let hosts: [String]
   private let members: [String]
   private let servers: [String]
   private let nodes: [String]
   private let proxies: [String]
 
-  private var observedState: ObservedState { choice.observedState }
-  private var request: RebootRequest { choice.request }
+  private var observedState: ObservedState { selection.observedState }
+  private var request: RebootRequest { selection.request }
 
-  init(_ choice: RebootSelection) {
-    self.choice = choice
-    hosts = choice.hosts
-    members = choice.members
-    nodes = choice.nodes
-    servers = choice.servers.filter { choice.observedState.skipped[$0] == nil }
-    proxies = choice.hosts(running: "kube-proxy", as: .worker)
+  init(_ selection: RebootSelection) {
+    self.selection = selection
+    hosts = selection.hosts
+    members = selection.members
+    nodes = selection.nodes
+    servers = selection.servers.filter { selection.observedState.skipped[$0] == nil }
+    proxies = selection.hosts(running: "kube-proxy", as: .worker)
   }
 
   @StepList var steps: [Step] {
@@ -71,14 +71,14 @@ struct RebootOrder {
   /// A single worker follows, to limit the effect of a bad update, and the control plane comes
   /// after the workers. Writes pause briefly whenever etcd's leader stops. This machine is last.
   private var batches: [[String]] {
-    let single = members + servers + choice.local
+    let single = members + servers + selection.local
     let begun = hosts.filter(hasBegun)
     let regressed = regressed
     let rest = hosts.filter { !begun.contains($0) && !regressed.contains($0) }
     let workers = rest.filter { !single.contains($0) }
     let size = observedState.cluster.upgrade.maxUnavailable ?? max(1, nodes.count / 10)
     func rank(_ host: String) -> Int {
-      choice.local.contains(host) ? 2 : host == observedState.members?.leader ? 1 : 0
+      selection.local.contains(host) ? 2 : host == observedState.members?.leader ? 1 : 0
     }
     var batches = [begun.filter { !single.contains($0) }]
     batches += (begun.filter(single.contains) + regressed).map { [$0] }
@@ -112,15 +112,15 @@ struct RebootOrder {
   }
 
   private func repairs(_ host: String) -> Bool {
-    observedState.repairs([host]) && !choice.expectsAPI
+    observedState.repairs([host]) && !selection.expectsAPI
   }
 
   private func hasBegun(_ host: String) -> Bool {
-    choice.record?.boots[host] != nil || observedState.leftDrained.contains(host)
+    selection.record?.boots[host] != nil || observedState.leftDrained.contains(host)
   }
 
   private func hasRebooted(_ host: String) -> Bool {
-    choice.record?.boots[host].map { $0 != observedState.facts[host]?.bootID } ?? false
+    selection.record?.boots[host].map { $0 != observedState.facts[host]?.bootID } ?? false
   }
 
   @StepList private func steps(of batch: [String], _ drains: DrainDecisions) -> [Step] {
@@ -128,7 +128,7 @@ struct RebootOrder {
     let pods = drains.steps(for: batch.compactMap(need))
     let drained = pods.drained
     let updated = due.filter {
-      request.updates && choice.record?.boots[$0] == nil
+      request.updates && selection.record?.boots[$0] == nil
         && observedState.facts[$0]?.packageManager != nil
     }
     let returning = batch.filter(nodes.contains)
@@ -176,8 +176,8 @@ extension Planner {
   package static func plan(_ request: RebootRequest, _ observedState: ObservedState) throws
     -> ClusterPlan
   {
-    let choice = RebootSelection(observedState: observedState, request: request)
-    guard choice.faults.isEmpty else { throw Failures(choice.faults) }
+    let selection = RebootSelection(observedState: observedState, request: request)
+    guard selection.faults.isEmpty else { throw Failures(selection.faults) }
     let cluster = observedState.cluster
     var plan = ClusterPlan(
       cluster: cluster.name,
@@ -185,11 +185,11 @@ extension Planner {
       credentials: [],
       stages: []
     )
-    let order = RebootOrder(choice)
+    let order = RebootOrder(selection)
     plan.steps = order.steps
     plan.meaning = PlanSummary(plan, observedState).lines
     plan.warnings =
-      choice.warnings + plan.steps.staying.lines("stop with their host") + observedState.warnings
+      selection.warnings + plan.steps.staying.lines("stop with their host") + observedState.warnings
       + observedState.healthCheckWarnings + order.warnings
     return plan
   }

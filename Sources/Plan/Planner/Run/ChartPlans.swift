@@ -11,8 +11,8 @@ import Values
 /// may therefore change their output.
 extension ClusterPlan {
   private var addons: [ObjectChange] { stages.filter { $0.stage == .addons }.flatMap(\.objects) }
-  var postponed: [ObjectChange] { addons.filter { $0.turn == .nextPlan } }
-  private var releases: [ObjectChange] { addons.filter { $0.turn == .release } }
+  var postponed: [ObjectChange] { addons.filter { $0.phase == .nextPlan } }
+  private var releases: [ObjectChange] { addons.filter { $0.phase == .release } }
 
   /// The steps, plus the drains of hosts that are removed only after the postponed charts work.
   package var announcedSteps: [Step] {

@@ -9,7 +9,7 @@ package struct DrainSteps {
   private let observedState: ObservedState
   /// The hosts whose nodes leave the cluster in this run.
   package let leaving: [String]
-  private var choice: DrainDecisions
+  private var decisions: DrainDecisions
 
   package init(_ observedState: ObservedState) {
     self.observedState = observedState
@@ -22,8 +22,8 @@ package struct DrainSteps {
       observedState.cluster.hosts.filter { !$0.roles.contains(.worker) }.map(\.name)
       .filter { losing.contains($0) || registered.contains($0) }
       + observedState.departures.map(\.host.name) + observedState.lostNodes
-    choice = DrainDecisions(observedState, leaving: Set(leaving))
-    choice.expectUncordoned(leftCordoned)
+    decisions = DrainDecisions(observedState, leaving: Set(leaving))
+    decisions.expectUncordoned(leftCordoned)
   }
 
   private func need(of plan: HostPlan, at release: KubernetesVersion) -> DrainDecisions.Requirement?
@@ -49,26 +49,26 @@ package struct DrainSteps {
   }
 
   /// Returns the drain decisions for `batch`, assuming that the workers before it have changed.
-  private func choice(for batch: [HostPlan], in stages: [PlannedStage]) -> DrainDecisions {
-    var choice = choice
+  private func decisions(for batch: [HostPlan], in stages: [PlannedStage]) -> DrainDecisions {
+    var decisions = decisions
     let workers = stages.filter { $0.stage == .workers }.flatMap(\.hosts).map(\.host)
-    choice.expectBack(Array(workers.prefix { $0 != batch.first?.host }))
+    decisions.expectBack(Array(workers.prefix { $0 != batch.first?.host }))
     // The run first waits for the workers that the previous run changed.
     let awaited = Set(observedState.changedWorkers).subtracting(workers)
     if !batch.contains(where: \.rebuilds) {
-      choice.expectBack(observedState.workers.filter(awaited.contains))
+      decisions.expectBack(observedState.workers.filter(awaited.contains))
     }
-    if batch.contains(where: \.removesKubelet) { choice.expectAsInSpec(observedState.workers) }
-    return choice
+    if batch.contains(where: \.removesKubelet) { decisions.expectAsInSpec(observedState.workers) }
+    return decisions
   }
 
   /// Predicts the drains if `hosts` upgrade to `release` one at a time, and all workers are
   /// healthy.
   package func forecast(_ hosts: [HostPlan], at release: KubernetesVersion) -> [Step] {
     let needs = hosts.compactMap { need(of: $0, at: release) }
-    var choice = choice
-    choice.expectAsInSpec(observedState.workers)
-    return needs.flatMap { choice.steps(for: [$0]) }
+    var decisions = decisions
+    decisions.expectAsInSpec(observedState.workers)
+    return needs.flatMap { decisions.steps(for: [$0]) }
   }
 
   /// Returns the stages with batches that leave other nodes available for the pods.
@@ -76,7 +76,7 @@ package struct DrainSteps {
     stages.map { stage in
       var stage = stage
       stage.batches = stage.batches.flatMap { batch in
-        batch.count == 1 ? [batch] : choice(for: batch, in: stages).split(batch, need: need)
+        batch.count == 1 ? [batch] : decisions(for: batch, in: stages).split(batch, need: need)
       }
       return stage
     }
@@ -90,7 +90,7 @@ package struct DrainSteps {
   ) {
     func pods(of batch: [HostPlan]) -> [Step] {
       let needs = batch.compactMap(need)
-      return needs.isEmpty ? [] : choice(for: batch, in: stages).steps(for: needs)
+      return needs.isEmpty ? [] : decisions(for: batch, in: stages).steps(for: needs)
     }
     func isFirst(_ test: ([HostPlan]) -> Bool) -> Bool {
       test(batch) && stages.lazy.flatMap(\.batches).first(where: test) == batch

@@ -32,7 +32,7 @@ package enum ObjectStep: Sendable, Equatable {
 
   var description: (name: String, words: String?) {
     let owner = chart.map { " of \($0)" } ?? ""
-    let objects = changes.first?.turn == .definitions ? "definitions" : "objects"
+    let objects = changes.first?.phase == .definitions ? "definitions" : "objects"
     return switch self {
     case .apply: ("applyObjects", "apply the \(objects)\(owner)")
     case .beginRelease: ("beginRelease", nil)
@@ -46,15 +46,15 @@ package enum ObjectStep: Sendable, Equatable {
 
   /// Returns the steps that make `changes`, in the order in which the plan prints them.
   package static func all(for changes: [ObjectChange]) -> [Self] {
-    changes.filter { $0.turn != .nextPlan }.runs(of: \.chart).flatMap { changes -> [Self] in
+    changes.filter { $0.phase != .nextPlan }.runs(of: \.chart).flatMap { changes -> [Self] in
       guard let chart = changes.first?.chart else { return steps(changes) }
-      let isDue = changes.contains { $0.turn == .release }
-      var all = steps(changes.filter { $0.turn <= .objects })
-      if isDue || changes.contains(where: { $0.turn == .objects }), changes.allSatisfy(\.isAwaited)
+      let isDue = changes.contains { $0.phase == .release }
+      var all = steps(changes.filter { $0.phase <= .objects })
+      if isDue || changes.contains(where: { $0.phase == .objects }), changes.allSatisfy(\.isAwaited)
       {
         all.append(.awaitRollout(chart))
       }
-      all += steps(changes.filter { $0.turn > .objects })
+      all += steps(changes.filter { $0.phase > .objects })
       // The record is last, so that the next run finishes an interrupted release.
       if isDue { all.append(.recordRelease(chart)) }
       return all
@@ -62,8 +62,8 @@ package enum ObjectStep: Sendable, Equatable {
   }
 
   private static func steps(_ changes: [ObjectChange]) -> [Self] {
-    changes.runs(of: \.turn).compactMap { changes -> Self? in
-      switch changes[0].turn {
+    changes.runs(of: \.phase).compactMap { changes -> Self? in
+      switch changes[0].phase {
       case .release: changes[0].chart.map(Self.beginRelease)
       case .definitions, .objects: .apply(changes)
       case .hooksBefore, .hooksAfter: .runHooks(changes)

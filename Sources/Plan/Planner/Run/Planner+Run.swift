@@ -23,10 +23,10 @@ extension Planner {
     // Health checks are skipped after a CA has expired, because pods may not work until they
     // restart.
     let hasHealthChecks: Bool = intent.appliesSpec && !observedState.hasExpiredCA
-    if hasHealthChecks { plan.stages = HostHealthChecks.rolling(plan.stages, observedState) }
+    if hasHealthChecks { plan.stages = RegressionSteps.rolling(plan.stages, observedState) }
     var order = RunOrder(observedState, plan.stages, isRestored: isRestored, after: earlier.last)
     if hasHealthChecks {
-      order.healthChecks = HostHealthChecks(observedState, plan.stages)
+      order.regressionSteps = RegressionSteps(observedState, plan.stages)
       plan.warnings += observedState.healthCheckWarnings
     }
     switch intent.order {

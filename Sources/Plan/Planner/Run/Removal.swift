@@ -95,18 +95,20 @@ package struct Removal {
   /// A drain step for each node, or the reason for skipping the drain.
   package var drains: [Step] {
     guard !nodes.isEmpty else { return [] }
-    var choice = DrainDecisions(
+    var decisions = DrainDecisions(
       observedState,
       leaving: Set(nodes + DrainSteps(observedState).leaving)
     )
     // `up` has made all other changes by now.
-    choice.expectAsInSpec(
+    decisions.expectAsInSpec(
       observedState.hosts.filter { !$0.changes.isEmpty }.map(\.host)
         + (observedState.objects[.nodes] ?? []).compactMap(\.host)
     )
     return hosts.flatMap { departure -> [Step] in
       guard let node = node(of: departure) else { return [] }
-      return choice.steps(for: [.init(host: departure.host.name, node: node.name, reason: .reset)])
+      return decisions.steps(for: [
+        .init(host: departure.host.name, node: node.name, reason: .reset)
+      ])
     }
   }
 

@@ -7,19 +7,19 @@ import Values
 
 /// Orders the steps of a run.
 ///
-/// `RunTargets`, `BinaryTransfers`, `EtcdPlan`, `DrainSteps`, `HostHealthChecks` and `Removal` say which
+/// `RunTargets`, `BinaryTransfers`, `EtcdPlan`, `DrainSteps`, `RegressionSteps` and `Removal` say which
 /// hosts each step is for.
 struct RunOrder {
   @Boxed private var observedState: ObservedState
   private let stages: [PlannedStage]
-  @Boxed private var parts: RunTargets
+  @Boxed private var targets: RunTargets
   @Boxed private var transfers: BinaryTransfers
   @Boxed private var drains: DrainSteps
   /// Whether the plan follows a restore.
   private let isRestored: Bool
   /// The wait steps that the previous plan deferred to this plan.
   private var inherited: [Step] = []
-  var healthChecks: HostHealthChecks = HostHealthChecks()
+  var regressionSteps: RegressionSteps = RegressionSteps()
 
   init(
     _ observedState: ObservedState,
@@ -30,18 +30,18 @@ struct RunOrder {
     self.observedState = observedState
     self.stages = stages
     self.isRestored = isRestored
-    parts = RunTargets(observedState: observedState, stages: stages)
+    targets = RunTargets(observedState: observedState, stages: stages)
     transfers = BinaryTransfers(observedState: observedState, stages: stages)
     drains = DrainSteps(observedState)
     for case .postpone(let waits, _) in (last?.steps ?? []).map(\.action) { inherited += waits }
   }
 
   /// Whether charts or Jobs wait for the next plan; nodes and pods may not work without them.
-  private var postpones: Bool { stages.last?.objects.last?.turn == .nextPlan }
+  private var postpones: Bool { stages.last?.objects.last?.phase == .nextPlan }
 
   @StepList private var lastNodeWaits: [Step] {
     inherited
-    if observedState.bringsNetwork || stages.last?.stage != .addons { parts.awaitNodes }
+    if observedState.bringsNetwork || stages.last?.stage != .addons { targets.awaitNodes }
     if isRestored { on(observedState.workers, .wait(.ready)) }
   }
 
@@ -62,12 +62,12 @@ struct RunOrder {
     if !postpones {
       awaitEndpoint
       lastNodeWaits
-      healthChecks.last
+      regressionSteps.last
       Step.Action.wait(.rolledOut)
-      parts.awaitUncheckedServices
+      targets.awaitUncheckedServices
     }
     Step.Action.record(.applied)
-    parts.endRestore
+    targets.endRestore
     if !postpones { Removal(observedState).departure }
   }
 
@@ -77,11 +77,11 @@ struct RunOrder {
     observedState.identification
     awaitEndpoint
     inherited
-    on(isRestored ? observedState.workers : parts.mayBeRejected, .wait(.ready))
-    healthChecks.last
+    on(isRestored ? observedState.workers : targets.mayBeRejected, .wait(.ready))
+    regressionSteps.last
     Step.Action.wait(.rolledOut)
-    parts.awaitUncheckedServices
-    parts.endRestore
+    targets.awaitUncheckedServices
+    targets.endRestore
   }
 
   @StepList var renewal: [Step] {
@@ -129,39 +129,41 @@ struct RunOrder {
   @StepList private func steps(of planned: PlannedStage) -> [Step] {
     let stage = planned.stage
     let batches = stage == .addons && postpones ? [] : planned.batches
-    if stage == stages.first(where: { $0.stage >= .etcd })?.stage { parts.saveEtcd }
+    if stage == stages.first(where: { $0.stage >= .etcd })?.stage { targets.saveEtcd }
     // Add-ons need Ready nodes, unless they include the pod network that makes nodes Ready.
-    if stage == .addons, !observedState.bringsNetwork { parts.awaitNodes }
-    parts.begin(planned)
+    if stage == .addons, !observedState.bringsNetwork { targets.awaitNodes }
+    targets.begin(planned)
     let early = batches.filter { stage == .etcd && observedState.etcd?.precedesHealing($0) == true }
     for batch in early {
       on(batch.map(\.host), .change(batch))
       batch.map { EtcdStep(.awaitLeader, [$0.host]) }
     }
     if stage == .etcd { observedState.etcd?.firstSteps(changing: planned.hosts.map(\.host)) }
-    parts.awaitHealth(of: early.flatMap(\.self), in: stage)
-    if stage == .objects, parts.hosts(in: .controlPlane).isEmpty { parts.awaitServers }
+    targets.awaitHealth(of: early.flatMap(\.self), in: stage)
+    if stage == .objects, targets.hosts(in: .controlPlane).isEmpty { targets.awaitServers }
     let resumes: Bool = isRestored && planned.hosts.allSatisfy(\.startsKubelet)
-    if stage == .workers, !resumes { parts.awaitLastRun(before: planned) }
-    if stage == .nodes { on(parts.uncheckedNodes, .wait(.registered)) }
+    if stage == .workers, !resumes { targets.awaitLastRun(before: planned) }
+    if stage == .nodes { on(targets.uncheckedNodes, .wait(.registered)) }
     if stage != .etcd { steps(of: planned.objects) }
     if stage == .addons, postpones {
       Step.Action.postpone(waits: lastNodeWaits, drains: Removal(observedState).drains)
     }
     // A host service such as kube-proxy is removed only once its replacement workload is running.
     if stage == .addons, !batches.isEmpty { Step.Action.wait(.rolledOut) }
-    if stage == .addons { parts.awaitServices(before: batches) }
+    if stage == .addons { targets.awaitServices(before: batches) }
     for batch in batches.filter({ !early.contains($0) }) { steps(of: batch, in: stage) }
     if stage == .etcd { observedState.etcd?.lastSteps }
-    if stage == .controlPlane { on(parts.hosts(planned.hosts, of: stage), .wait(.newCertificate)) }
+    if stage == .controlPlane {
+      on(targets.hosts(planned.hosts, of: stage), .wait(.newCertificate))
+    }
     // If the member that has left was the leader, API servers are not ready until the election ends.
-    if planned.hosts.contains(where: { $0.action(of: "etcd") == .remove }) { parts.awaitServers }
+    if planned.hosts.contains(where: { $0.action(of: "etcd") == .remove }) { targets.awaitServers }
   }
 
   /// Returns the steps for API objects; the final removals wait until their replacements are
   /// running.
   @StepList private func steps(of objects: [ObjectChange]) -> [Step] {
-    let last: [ObjectChange] = objects.filter { $0.followsRollouts && $0.turn != .nextPlan }
+    let last: [ObjectChange] = objects.filter { $0.followsRollouts && $0.phase != .nextPlan }
     for step in ObjectStep.all(for: objects.filter { !$0.followsRollouts }) {
       Step.Action.objects(step)
     }
@@ -179,10 +181,10 @@ struct RunOrder {
     let disturbed: [String] = batch.hosts { $0.restartsKubelet || drained.contains($0.host) }
     // After a CA has expired, pods may work only when they have restarted, which comes later.
     let pods: [String] = observedState.hasExpiredCA ? [] : disturbed
-    let healthCheck = healthChecks.steps(for: batch, in: stage)
+    let healthCheck = regressionSteps.steps(for: batch, in: stage)
     healthCheck.earlier
     // An earlier run may have left the other servers broken.
-    if stage == .controlPlane, batch.contains(where: \.removesAPIServer) { parts.awaitServers }
+    if stage == .controlPlane, batch.contains(where: \.removesAPIServer) { targets.awaitServers }
     drain.before
     on(hosts.filter { nodes.contains($0) || pods.contains($0) }, .noteHealth)
     healthCheck.note
@@ -198,7 +200,7 @@ struct RunOrder {
     on(hosts, .change(batch))
     on(batch.hosts(where: \.rebuilds), .record(.rebuilt))
     observedState.etcd?.steps(after: batch, in: stage)
-    parts.awaitHealth(of: batch, in: stage)
+    targets.awaitHealth(of: batch, in: stage)
     on(nodes, .wait(.readyAgain))
     on(batch.hosts { $0.proxyAction == .restart }, .wait(.proxySynced))
     on(observedState.startingPods(after: batch), .wait(.podStarts))

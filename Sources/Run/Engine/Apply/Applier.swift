@@ -58,16 +58,16 @@ package struct Applier: Sendable {
   private var health: StageHealth {
     StageHealth(observedState: observedState, fleet: fleet, healthCheck: healthCheck)
   }
-  private var hostHealthCheck: HostHealthCheck {
-    HostHealthCheck(healthCheck: healthCheck, stateReader: stateReader)
+  private var regressionCheck: RegressionCheck {
+    RegressionCheck(healthCheck: healthCheck, stateReader: stateReader)
   }
-  private var replicas: ReplicaHealthCheck {
-    ReplicaHealthCheck(healthCheck: healthCheck, stateReader: stateReader)
+  private var replicas: ReplicaCheck {
+    ReplicaCheck(healthCheck: healthCheck, stateReader: stateReader)
   }
   private var restorer: Restorer {
     Restorer(observedState: observedState, stateReader: stateReader)
   }
-  private var followers: ClientHealth {
+  private var clientHealth: ClientHealth {
     ClientHealth(health: health, followed: stateReader.followed)
   }
 
@@ -83,7 +83,7 @@ package struct Applier: Sendable {
       try await StepLoop.run(steps, in: state) { step, index in
         if let turn = turns[index] { await healthCheck.events(.turnBegan(turn)) }
         if index < lastWait {
-          noted.watches = try await followers.baseline(noted.watches, before: step)
+          noted.watches = try await clientHealth.baseline(noted.watches, before: step)
         }
         if case .change = step.action { try SharedKeys.retire(in: state) }
         do {
@@ -173,7 +173,7 @@ package struct Applier: Sendable {
       events: events
     )
     let remover = MembershipRemover(clients: clients, events: events)
-    let between = RolloutChecks(clients, stateReader)
+    let rolloutChecks = RolloutChecks(clients, stateReader)
     let rebooter = Rebooter(
       observedState: observedState,
       fleet: fleet,
@@ -246,7 +246,7 @@ package struct Applier: Sendable {
       if !isRepair { try await replicas.pass(.before, hosts) }
       try await replicas.note(hosts, isRepair: isRepair)
       noted.counted = hosts
-    case .noteBaseline(let change): try await hostHealthCheck.note(hosts, before: change)
+    case .noteBaseline(let change): try await regressionCheck.note(hosts, before: change)
     case .change(let batch):
       if [.etcd, .controlPlane].contains(stage),
         try state.read().unfinishedRun?.hasChangedServers == false
@@ -300,7 +300,7 @@ package struct Applier: Sendable {
       // Unless it was undone, the restore has applied the spec to the hosts, so their health
       // baselines are obsolete. Baselines of reboots stay, because a restore cannot undo a reboot.
       if let restore = observedState.restore, restore.phase != .stopped {
-        try hostHealthCheck.forget(
+        try regressionCheck.forget(
           observedState.baselines.filter { $0.value.change != .reboot }.map(\.key)
         )
         try await replicas.store([])
@@ -310,7 +310,7 @@ package struct Applier: Sendable {
     case .shareNodes: try await changer.shareNodes(with: hosts)
     case .reset:
       try await changer.reset(hosts)
-      try hostHealthCheck.forget(hosts)
+      try regressionCheck.forget(hosts)
     case .deleteNode(let node, let machine):
       if await !remover.delete(node, of: hosts.joined(), machine: machine) {
         noted.undeleted += hosts
@@ -319,8 +319,8 @@ package struct Applier: Sendable {
       {
         try state.update { $0.noteRemoved(hosts) }
       }
-    case .awaitWorkloads(let workloads): try await between.wait(for: workloads, before: hosts)
-    case .awaitCommand(let command): try await between.wait(for: command, before: hosts)
+    case .awaitWorkloads(let workloads): try await rolloutChecks.wait(for: workloads, before: hosts)
+    case .awaitCommand(let command): try await rolloutChecks.wait(for: command, before: hosts)
     case .updatePackages: try await rebooter.updatePackages(of: hosts)
     case .reboot(let isIfNeeded):
       try await rebooter.reboot(hosts, isIfNeeded: isIfNeeded)
@@ -350,7 +350,7 @@ package struct Applier: Sendable {
 
   private func heldHosts() throws -> Set<String> {
     if WaitInterlude.isRunning { return Set(observedState.cluster.hosts.map(\.name)) }
-    return found.holdsNodes ? try hostHealthCheck.held() : []
+    return found.holdsNodes ? try regressionCheck.held() : []
   }
 
   private func nodeApplier() throws -> NodeApplier {
@@ -382,7 +382,7 @@ package struct Applier: Sendable {
         facts: observedState.facts
       )
     case .nodesFollow:
-      try await followers.awaitClients(of: hosts, baseline: noted.watches)
+      try await clientHealth.awaitClients(of: hosts, baseline: noted.watches)
       noted.watches = .uncounted
     case .registered: try await health.pass(.workers, hosts: hosts)
     case .ready: try await health.pass(.nodes, hosts: hosts)
@@ -400,7 +400,7 @@ package struct Applier: Sendable {
     case .noWorse:
       let pods: [NodePod] = noted.takeDaemonPods(on: names)
       try await workloads.awaitReports(of: pods, since: noted.beginWait())
-      try await hostHealthCheck.pass(hosts)
+      try await regressionCheck.pass(hosts)
     case .podsReady:
       let pods: [NodePod] = names.flatMap { noted.pods[$0] ?? [] }
       try await workloads.awaitReturn(of: pods, since: noted.beginWait())

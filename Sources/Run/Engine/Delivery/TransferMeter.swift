@@ -8,7 +8,7 @@ package struct TransferProgress: Sendable, Equatable {
     case copy
   }
 
-  package var way: Direction
+  package var direction: Direction
   package var hosts: Int
   /// The bytes transferred so far, counted at their uncompressed size.
   package var done: Int
@@ -22,11 +22,15 @@ actor TransferMeter {
   private var progress: TransferProgress
   private var counts: [String: (finished: Int, unfinished: Int)] = [:]
 
-  init(_ way: TransferProgress.Direction, _ totals: [String: Int], events: @escaping EventSink) {
+  init(
+    _ direction: TransferProgress.Direction,
+    _ totals: [String: Int],
+    events: @escaping EventSink
+  ) {
     self.totals = totals
     self.events = events
     let total = totals.values.reduce(0, +)
-    progress = TransferProgress(way: way, hosts: totals.count, done: 0, total: total)
+    progress = TransferProgress(direction: direction, hosts: totals.count, done: 0, total: total)
   }
 
   /// Moves `bytes` from the host's in-progress count to its finished count.

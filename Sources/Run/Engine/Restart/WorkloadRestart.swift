@@ -39,7 +39,7 @@ package struct WorkloadRestart: Sendable {
   package var isUrgent: Bool = false
   /// Whether the restart is a repair, so that workloads may be unhealthy until they have restarted.
   var isRepair: Bool = false
-  var between: RolloutChecks?
+  var rolloutChecks: RolloutChecks?
   /// How long ago an API server last started.
   var serverAge: Duration?
 
@@ -70,7 +70,7 @@ package struct WorkloadRestart: Sendable {
     tolerated = stateReader.tolerated
     self.isRepair = isRepair
     guard !isRepair else { return }
-    between = RolloutChecks(clients, stateReader)
+    rolloutChecks = RolloutChecks(clients, stateReader)
     let servers: [String] = clients.cluster.hosts(with: .controlPlane).map(\.name)
     serverAge = try await stateReader.fleet.apiStarts(on: servers).values.map(\.age).min()
   }
@@ -132,7 +132,7 @@ package struct WorkloadRestart: Sendable {
     var unawaited: [RestartedWorkload] = earlier.filter(isIdle)
     left += try await restart(idle, mark, excused, into: &unawaited)
     for round in RestartedWorkload.rounds(of: due.filter { !isIdle($0) }) {
-      try await between?.wait(beforeWorkloads: round.map(\.name))
+      try await rolloutChecks?.wait(beforeWorkloads: round.map(\.name))
       try await awaitBudgets(of: round.filter { !isRepair || $0.missing == nil })
       var restarted: [RestartedWorkload] = []
       left += try await restart(round, mark, excused, into: &restarted)

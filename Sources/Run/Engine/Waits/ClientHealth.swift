@@ -50,9 +50,9 @@ struct ClientHealth {
   /// Returns the baseline that holds once `step` has begun.
   func baseline(_ previous: WatchBaseline, before step: Step) async throws -> WatchBaseline {
     let servers = health.observedState.apiServers
-    let turn = WatchBaseline.turn(before: step, servers: servers)
-    if turn == .discard { return .unknown }
-    guard turn == .count, previous == .uncounted else { return previous }
+    let phase = WatchBaseline.phase(before: step, servers: servers)
+    if phase == .discard { return .unknown }
+    guard phase == .count, previous == .uncounted else { return previous }
     // Do not count if a server is skipped or has just restarted. The count would miss the skipped
     // server's clients, and clients that are still backing off.
     guard health.observedState.outage.isEmpty, !gauge.isEmpty else { return .unknown }

@@ -32,7 +32,7 @@ enum WatchBaseline: Sendable, Equatable {
     return .unknown
   }
 
-  static func turn(before step: Step, servers: [String]) -> Phase {
+  static func phase(before step: Step, servers: [String]) -> Phase {
     switch step.action {
     case .change where step.stage == .etcd || step.stage == .controlPlane: .count
     case .change where step.stage == .workers: .discard

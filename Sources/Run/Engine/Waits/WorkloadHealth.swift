@@ -32,7 +32,7 @@ struct HealthBaselines {
     return start
   }
 
-  /// Stops tracking the DaemonSet pods on `nodes`, which `HostHealthCheck` covers from here on.
+  /// Stops tracking the DaemonSet pods on `nodes`, which `RegressionCheck` covers from here on.
   ///
   /// Returns the pods whose kubelet has restarted, because their status may be outdated.
   mutating func takeDaemonPods(on nodes: [String]) -> [NodePod] {

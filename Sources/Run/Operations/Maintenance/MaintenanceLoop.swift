@@ -174,10 +174,10 @@ package actor MaintenanceLoop {
     switch job {
     case .state: if try await StateFetch(session).isBehind() { try await pull(session) }
     case .groups:
-      let pool: OpenGroupOperation = OpenGroupOperation(session, timeout: timeout)
+      let openGroups: OpenGroupOperation = OpenGroupOperation(session, timeout: timeout)
       guard !session.cluster.openGroups.isEmpty else { return }
       if try session.state.read().outdatedHosts == nil { retry = nil }
-      let failed: [MachineNote] = try await pool.run(
+      let failed: [MachineNote] = try await openGroups.run(
         clients,
         asService: !once,
         retries: { await self.takeRetry(for: $0) },

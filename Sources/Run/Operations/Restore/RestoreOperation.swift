@@ -16,7 +16,7 @@ package struct RestoreOperation: Sendable {
     let plan: ClusterPlan
     let record: RestoreRecord
     let data: RestoreDataReport
-    let prover: RestoreValidator
+    let validator: RestoreValidator
   }
 
   private let session: ClusterSession
@@ -117,7 +117,7 @@ package struct RestoreOperation: Sendable {
       try await take(\.preparation, of: record)
       try await take(\.switching, of: record)
     } catch {
-      if unfinished?.id != record.id { await proposal.prover.discard(withBinaries: false) }
+      if unfinished?.id != record.id { await proposal.validator.discard(withBinaries: false) }
       throw error
     }
     await session.events(.note("the data is restored"))
@@ -139,12 +139,12 @@ package struct RestoreOperation: Sendable {
     var record: RestoreRecord = begun
     if unfinished?.phase != .stopped { record.hadAPI = present != nil }
 
-    let prover = RestoreValidator(observedState, record, stateReader)
+    let validator = RestoreValidator(observedState, record, stateReader)
     do {
       try await Applier(found, stateReader, timeout: timeout).run(observedState.delivery)
       await session.events(.phase("validate the data on \(record.seed)"))
       let data: RestoreDataReport =
-        if let earlier { earlier } else { try await prover.validate(upload: input.upload()) }
+        if let earlier { earlier } else { try await validator.validate(upload: input.upload()) }
       if case .snapshot = input.source { record.snapshotRevision = data.revision }
       let last: RestoreRecord? = mayContinue ? try session.state.read().lastRestore : nil
       let repeated: Failure? = last?.refusalToRepeat(from: input.source, with: data)
@@ -178,13 +178,13 @@ package struct RestoreOperation: Sendable {
         "\($0.spec.name) is not in the spec, so the restore does not stop it: keep it off, or wipe it"
       }
       if try await agrees(plan) {
-        return Proposal(plan: plan, record: record, data: data, prover: prover)
+        return Proposal(plan: plan, record: record, data: data, validator: validator)
       }
     } catch {
-      if earlier == nil { await prover.discard(withBinaries: isDryRun) }
+      if earlier == nil { await validator.discard(withBinaries: isDryRun) }
       throw error
     }
-    if earlier == nil { await prover.discard(withBinaries: true) }
+    if earlier == nil { await validator.discard(withBinaries: true) }
     return nil
   }
 

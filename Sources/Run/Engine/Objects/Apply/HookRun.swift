@@ -9,7 +9,7 @@ import Values
 
 /// Creates the hooks of one event in their order, and waits for each Job and Pod among them.
 struct HookRun: Sendable {
-  let application: ObjectWriter
+  let writer: ObjectWriter
   let timeout: Duration
   let api: KubernetesAPI
 
@@ -26,8 +26,8 @@ struct HookRun: Sendable {
       let pending = ObjectComparison.Pending(object: object, path: path, change: .running(hook))
       let live = hook.runs ? try await api.get(path) : nil
       if live.map(hook.isContinued) != true {
-        if live != nil { try await application.delete(path, object.title, api) }
-        try await application.apply(pending, api)
+        if live != nil { try await writer.delete(path, object.title, api) }
+        try await writer.apply(pending, api)
       }
       if hook.runs { try await awaitEnd(of: hook, at: path) }
       if object.isTemporaryHook {
@@ -35,7 +35,7 @@ struct HookRun: Sendable {
       } else if let patch = hook.lifetime {
         lifetimes.append((path, patch))
       }
-      await application.events(.stepDone(host: "api", step: object.title))
+      await writer.events(.stepDone(host: "api", step: object.title))
     }
     for (path, patch) in lifetimes {
       // A later hook may have deleted it.
@@ -48,7 +48,7 @@ struct HookRun: Sendable {
 
   private func awaitEnd(of hook: Hook, at path: String) async throws {
     let what = "the \(hook.event) hook \(hook.object.title)"
-    let poll = Poll(until: "\(what) has finished", timeout: timeout, application.events)
+    let poll = Poll(until: "\(what) has finished", timeout: timeout, writer.events)
     while let live = try await api.get(path) {
       switch Hook.Progress(live) {
       case .succeeded: return

@@ -15,7 +15,7 @@ extension ObjectStepRunner {
     let secret = DeleteHooks.secret(storing: release)
     let path = DeleteHooks.path(for: release.spec)
     let pending = listed.map { ObjectComparison.Pending(object: secret, path: path, change: $0) }
-    try await application(Prerequisites(changing: [])).apply(pending, api)
+    try await writer(Prerequisites(changing: [])).apply(pending, api)
     _ = try await api.merge(ChartRecord.patch(storingDeleteHooks: release), into: ApplySet.path)
   }
 
@@ -25,15 +25,15 @@ extension ObjectStepRunner {
   func runDeleteHooks(_ listed: [ObjectChange]) async throws {
     let all = try await reader.comparison(of: desired, only: []).chartRemoval.due
     guard let first = listed.first,
-      let due = all.first(where: { $0.chart.release == first.chart && $0.turn == first.turn })
+      let due = all.first(where: { $0.chart.release == first.chart && $0.phase == first.phase })
     else { return }
     let identities = Set(listed.map(\.identity))
     let hooks = due.hooks.filter { identities.contains($0.object.identity) }
     let record = ChartRecord(parent: try await api.get(ApplySet.path))
     _ = try await api.merge(record.patch(removing: due.chart, at: due.event), into: ApplySet.path)
-    let application = application(Prerequisites(changing: hooks.map(\.object)))
+    let writer = writer(Prerequisites(changing: hooks.map(\.object)))
     do {
-      try await HookRun(application: application, timeout: timeout, api: api).run(hooks)
+      try await HookRun(writer: writer, timeout: timeout, api: api).run(hooks)
     } catch var failure as Failure
       where failure.kind != .unreachable && failure.kind != .interrupted
     {

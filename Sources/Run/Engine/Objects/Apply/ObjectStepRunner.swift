@@ -51,7 +51,7 @@ struct ObjectStepRunner: Sendable {
     return release
   }
 
-  func application(_ prerequisites: Prerequisites) -> ObjectWriter {
+  func writer(_ prerequisites: Prerequisites) -> ObjectWriter {
     ObjectWriter(
       method: desired.method,
       prerequisites: prerequisites,
@@ -72,7 +72,7 @@ struct ObjectStepRunner: Sendable {
       let pending = try found.pending.sorted { $0.key < $1.key }.flatMap(\.value).filter {
         try $0.change.isCovered(by: left[$0.object.identity], isBlind: isBlind)
       }
-      try await application(found.prerequisites).apply(pending, api)
+      try await writer(found.prerequisites).apply(pending, api)
       for done in pending { left[done.object.identity] = nil }
       // After planning without the API, ignore rejected objects if there are charts. The next plan
       // installs those charts, which may provide what the objects need.
@@ -99,8 +99,8 @@ struct ObjectStepRunner: Sendable {
       }
       if let patch = removal.patch {
         if try await !withdrawFields(removal) { _ = try await api.merge(patch, into: removal.path) }
-      } else if shown.turn == .earlyRemovals {
-        try await application(found.prerequisites).delete(removal.path, shown.name, api)
+      } else if shown.phase == .earlyRemovals {
+        try await writer(found.prerequisites).delete(removal.path, shown.name, api)
       } else {
         try await api.delete(removal.path)
       }
@@ -127,11 +127,11 @@ struct ObjectStepRunner: Sendable {
 
   private func runHooks(_ listed: [ObjectChange], of release: Release) async throws {
     let hooks = listed.compactMap { change in
-      (change.turn == .hooksBefore ? release.hooksBefore : release.hooksAfter)
+      (change.phase == .hooksBefore ? release.hooksBefore : release.hooksAfter)
         .first { $0.object.identity == change.identity }
     }
-    let application = application(Prerequisites(changing: hooks.map(\.object)))
-    try await HookRun(application: application, timeout: timeout, api: api).run(hooks)
+    let writer = writer(Prerequisites(changing: hooks.map(\.object)))
+    try await HookRun(writer: writer, timeout: timeout, api: api).run(hooks)
   }
 
   private func awaitRollout(of release: Release) async throws {

@@ -17,7 +17,7 @@ struct ComparisonReader: Sendable {
   /// Returns the object changes by stage, the skipped objects, and warnings about missed changes.
   /// - Throws: `Failures` if the API server rejects an object that hosts need.
   func changes(of wanted: DesiredObjects) async throws -> (
-    lines: [Stage: [ObjectChange]], held: SkippedObjects, warnings: [String]
+    lines: [Stage: [ObjectChange]], skippedObjects: SkippedObjects, warnings: [String]
   ) {
     let found = try await comparison(of: wanted)
     var desired: DesiredObjects = wanted
@@ -28,7 +28,7 @@ struct ComparisonReader: Sendable {
     if ready > 0, try await isOlder(than: desired.minor) { ready = 0 }
     var changes = found.changes
     changes[.addons] = try await lines(of: desired, found, ready: ready)
-    return (changes, desired.held, found.warnings)
+    return (changes, desired.skippedObjects, found.warnings)
   }
 
   func lines(of desired: DesiredObjects, _ found: ObjectComparison, ready: Int) async throws
@@ -41,7 +41,7 @@ struct ComparisonReader: Sendable {
     return try await data.answering { try desired.addingHookLosses(to: lines, from: $0) }
   }
 
-  func held(in order: ChartOrder) async throws -> SkippedObjects {
+  func skippedObjects(in order: ChartOrder) async throws -> SkippedObjects {
     let live = try await SkippedObjects.namespaces(of: order).concurrentMap(
       limit: KubernetesAPI.requestLimit
     ) {

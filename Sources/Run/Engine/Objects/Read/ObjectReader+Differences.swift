@@ -11,7 +11,7 @@ import Values
 extension ObjectReader {
   struct Differences: Sendable {
     let releases: [Release]
-    let held: SkippedObjects
+    let skippedObjects: SkippedObjects
     let changes: [Stage: [ObjectChange]]
     let warnings: [String]
   }
@@ -51,13 +51,13 @@ extension ObjectReader {
     let releases = try await render(api)
     var objects = try await desired(releases, api)
     let reader = ComparisonReader(api: api)
-    objects.held = try await reader.held(in: objects.order)
+    objects.skippedObjects = try await reader.skippedObjects(in: objects.order)
     let found = try await reader.changes(of: objects)
     var changes: [Stage: [ObjectChange]] = found.lines
     changes[.nodes] = try await patches
     return Differences(
       releases: releases,
-      held: found.held,
+      skippedObjects: found.skippedObjects,
       changes: changes,
       warnings: found.warnings
     )

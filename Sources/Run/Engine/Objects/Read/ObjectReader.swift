@@ -22,7 +22,7 @@ package struct ObjectReader: Sendable {
   let clients: ClusterClients
   /// The charts as they were rendered for the plan; no step renders them again.
   private var releases: [Release] = []
-  private(set) var held = SkippedObjects()
+  private(set) var skippedObjects = SkippedObjects()
   private var comparisonWarnings: [String] = []
   /// Whether the plan was made without the API.
   private(set) var isBlind = false
@@ -91,7 +91,7 @@ package struct ObjectReader: Sendable {
       do {
         let found: Differences = try await differences(unless: known)
         releases = found.releases
-        held = found.held
+        skippedObjects = found.skippedObjects
         comparisonWarnings = found.warnings
         return found.changes
       } catch let failure as Failure where failure.kind == .unreachable {
@@ -162,7 +162,7 @@ package struct ObjectReader: Sendable {
         || spec.scope == .everything && (!object.isFromUser || isNetwork(object))
     }
     let all: [APIObject] = desired.order.awaited.filter {
-      !desired.held.identities.contains($0.identity)
+      !desired.skippedObjects.identities.contains($0.identity)
     }
     return (all.filter(isAwaited), all.filter { !isAwaited($0) })
   }
@@ -201,7 +201,9 @@ package struct ObjectReader: Sendable {
   /// Returns the objects as they were rendered for the plan.
   func planned(_ api: KubernetesAPI) async throws -> DesiredObjects {
     var desired = try await desired(releases, api)
-    desired.held = isBlind ? try await ComparisonReader(api: api).held(in: desired.order) : held
+    desired.skippedObjects =
+      isBlind
+      ? try await ComparisonReader(api: api).skippedObjects(in: desired.order) : skippedObjects
     return desired
   }
 

@@ -15,14 +15,14 @@ struct StoredDataReader {
   /// Calls the pure function `decide`, and fetches and retries whenever it throws a `Query`.
   mutating func answering<Value>(_ decide: (StoredData) throws -> Value) async throws -> Value {
     while true {
-      do { return try decide(data) } catch let question as StoredData.Query {
-        try await answer(question)
+      do { return try decide(data) } catch let query as StoredData.Query {
+        try await answer(query)
       }
     }
   }
 
-  private mutating func answer(_ question: StoredData.Query) async throws {
-    switch question {
+  private mutating func answer(_ query: StoredData.Query) async throws {
+    switch query {
     case .list(let list): data.lists[list] = try await read(list)
     case .owner(let owner): data.owners[owner.identity] = try await read(owner)
     case .dependents(let deleted):

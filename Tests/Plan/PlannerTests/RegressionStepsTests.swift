@@ -10,7 +10,7 @@ import Values
 @testable import Resources
 
 /// Where a run compares hosts with their baselines.
-@Suite struct HostHealthChecksTests {
+@Suite struct RegressionStepsTests {
   private static let units: [Character: (String, Stage)] = [
     "s": ("kube-apiserver.service", .controlPlane), "k": ("kubelet.service", .workers),
   ]

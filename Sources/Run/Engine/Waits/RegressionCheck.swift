@@ -8,7 +8,7 @@ import Transport
 import Values
 
 /// Blocks changes to the next host until this host is free of regressions.
-struct HostHealthCheck {
+struct RegressionCheck {
   let healthCheck: HealthCheck
   let stateReader: StateReader
 

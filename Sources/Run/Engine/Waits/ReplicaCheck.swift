@@ -6,7 +6,7 @@ import Values
 
 /// Keeps counts of ready pods in the state directory until the pods are back, so that a repeated run
 /// waits for them too.
-struct ReplicaHealthCheck {
+struct ReplicaCheck {
   enum Phase {
     /// The hosts are about to be drained, so only the counts of other hosts are checked.
     ///
@@ -93,7 +93,7 @@ struct ReplicaHealthCheck {
   }
 
   private func held(besides hosts: [String]) async throws -> Set<String> {
-    let changing: Set<String> = try HostHealthCheck(
+    let changing: Set<String> = try RegressionCheck(
       healthCheck: healthCheck,
       stateReader: stateReader
     ).held()

@@ -10,7 +10,7 @@ import Values
 ///
 /// A host's baseline is recorded before its first restart. A server is compared with its baseline
 /// only after all its changes, because its services may be incompatible between two stages.
-struct HostHealthChecks {
+struct RegressionSteps {
   private struct Batch: Hashable {
     let stage: Stage
     let hosts: [String]
@@ -29,21 +29,21 @@ struct HostHealthChecks {
 
   init(_ observedState: ObservedState, _ stages: [PlannedStage]) {
     let altered: Set<String> = observedState.alteredSystems(in: stages)
-    let turns: [(turn: Batch, batch: [HostPlan])] = stages.flatMap { planned in
-      planned.batches.filter { batch in
+    let batches: [(batch: Batch, plans: [HostPlan])] = stages.flatMap { planned in
+      planned.batches.filter { plans in
         switch planned.stage {
-        case .prepare: batch.contains { altered.contains($0.host) }
+        case .prepare: plans.contains { altered.contains($0.host) }
         // Batches that repair etcd run outside the normal order.
-        case .etcd: observedState.etcd?.precedesHealing(batch) != true
+        case .etcd: observedState.etcd?.precedesHealing(plans) != true
         default: true
         }
       }.map { (Batch(stage: planned.stage, hosts: $0.map(\.host)), $0) }
     }
-    var lastTurn: [String: Batch] = [:]
-    for (turn, _) in turns {
-      for host in turn.hosts { lastTurn[host] = turn }
+    var lastBatch: [String: Batch] = [:]
+    for (batch, _) in batches {
+      for host in batch.hosts { lastBatch[host] = batch }
     }
-    let leaving: Set<String> = Set(turns.flatMap(\.batch).hosts(where: \.removesKubelet))
+    let leaving: Set<String> = Set(batches.flatMap(\.plans).hosts(where: \.removesKubelet))
     // A node that registers is not Ready until a later stage gives it a pod subnet.
     let unregistered: Set<String> = Set(
       (observedState.objects[.nodes] ?? []).compactMap(\.unregisteredHost)
@@ -54,38 +54,40 @@ struct HostHealthChecks {
     // may repair them. Before a new upgrade they are checked anyway, because only a restore can
     // undo it.
     var first: [String] = open.filter {
-      lastTurn[$0] == nil || change == .upgrade && observedState.baselines[$0]?.change != .upgrade
+      lastBatch[$0] == nil || change == .upgrade && observedState.baselines[$0]?.change != .upgrade
     }
     // An API server may run without being ready, while its host still waits for a later stage.
-    let changing: [String] = turns.filter { $0.turn.stage == .controlPlane }.flatMap(\.turn.hosts)
+    let changing: [String] = batches.filter { $0.batch.stage == .controlPlane }.flatMap(
+      \.batch.hosts
+    )
     var servers: [String] = observedState.apiServers.filter {
       open.contains($0) && !changing.contains($0)
     }
-    for (turn, batch) in turns {
-      let risky: [String] = batch.hosts {
-        ($0.restartsServices || turn.stage == .prepare) && !observedState.isNew($0.host)
+    for (batch, plans) in batches {
+      let risky: [String] = plans.hosts {
+        ($0.restartsServices || batch.stage == .prepare) && !observedState.isNew($0.host)
       }
       if risky.contains(where: { !observedState.isHeld($0) || first.contains($0) }),
-        !observedState.repairs(turn.hosts)
+        !observedState.repairs(batch.hosts)
       {
-        earlier[turn] = Self.compare(first, in: observedState)
+        earlier[batch] = Self.compare(first, in: observedState)
         open.removeAll(where: first.contains)
         first = []
       }
-      if batch.contains(where: \.restartsAPIServer), !observedState.repairs(turn.hosts) {
-        earlier[turn, default: []] += on(servers.filter(open.contains), .wait(.apiReady))
+      if plans.contains(where: \.restartsAPIServer), !observedState.repairs(batch.hosts) {
+        earlier[batch, default: []] += on(servers.filter(open.contains), .wait(.apiReady))
         servers = []
       }
       let new: [String] = risky.filter { !open.contains($0) && !leaving.contains($0) }
-      notes[turn] = on(new, .noteBaseline(change))
+      notes[batch] = on(new, .noteBaseline(change))
       open += new
-      let due: [String] = batch.hosts { plan in
+      let due: [String] = plans.hosts { plan in
         let isWhole: Bool =
-          turn.stage >= .workers || lastTurn[plan.host] == turn
-          || turn.stage == .prepare && !plan.changes.contains { $0.action == .remove }
+          batch.stage >= .workers || lastBatch[plan.host] == batch
+          || batch.stage == .prepare && !plan.changes.contains { $0.action == .remove }
         return isWhole && open.contains(plan.host) && !unregistered.contains(plan.host)
       }
-      waits[turn] = on(due, .wait(.noWorse))
+      waits[batch] = on(due, .wait(.noWorse))
       open.removeAll(where: due.contains)
       first.removeAll(where: due.contains)
     }
@@ -127,8 +129,8 @@ struct HostHealthChecks {
   func steps(for batch: [HostPlan], in stage: Stage) -> (
     earlier: [Step], note: [Step], wait: [Step]
   ) {
-    let turn: Batch = Batch(stage: stage, hosts: batch.map(\.host))
-    return (earlier[turn] ?? [], notes[turn] ?? [], waits[turn] ?? [])
+    let key: Batch = Batch(stage: stage, hosts: batch.map(\.host))
+    return (earlier[key] ?? [], notes[key] ?? [], waits[key] ?? [])
   }
 }
 

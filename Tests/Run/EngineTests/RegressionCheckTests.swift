@@ -13,7 +13,7 @@ import Values
 @testable import Findings
 
 /// Whether the next host may follow the host `a`.
-@Suite struct HostHealthCheckTests {
+@Suite struct RegressionCheckTests {
   /// What the API and the diagnosis say; `start` is nil for a DaemonSet without a pod there.
   struct Snapshot: Sendable {
     var start: String? = "1"
@@ -66,7 +66,7 @@ import Values
   }
 
   private func healthCheck(_ node: Node, in scratch: Scratch, tolerating: Set<String> = []) throws
-    -> HostHealthCheck
+    -> RegressionCheck
   {
     let clients = ClusterClients.simulated { _, path, _ in
       SecureClient.Reply(status: 200, body: node.answer(path).encoded)
@@ -85,14 +85,14 @@ import Values
       inputs: inputs
     )
     stateReader.tolerated = tolerating
-    return HostHealthCheck(
+    return RegressionCheck(
       healthCheck: HealthCheck(clients: clients, timeout: .seconds(30)) { _ in },
       stateReader: stateReader
     )
   }
 
   /// Returns the remedy if the health check stops the run.
-  private func run(_ healthCheck: HostHealthCheck, then change: () -> Void = {}) async throws
+  private func run(_ healthCheck: RegressionCheck, then change: () -> Void = {}) async throws
     -> String?
   {
     try await healthCheck.note(["a"], before: .reboot)
