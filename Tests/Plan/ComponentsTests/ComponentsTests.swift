@@ -355,12 +355,14 @@ import Values
     #expect(both.allSatisfy { $0.label == names.label && $0.lines == names.lines })
   }
 
-  @Test func theKubeletSetsOnlyAllowedLabels() throws {
-    let fixture = Fixture()
-    let resources = try fixture.resources("alpha")
-    #expect(resources.value(of: "node-labels", of: "kubelet") == "tier=edge")
+  @Test func aLabelChangesOnlyTheNode() throws {
+    var fixture = Fixture()
+    let before = try fixture.resources("alpha")
+    fixture.cluster.hosts[0].labels["disk"] = "ssd"
+    #expect(try fixture.resources("alpha") == before)
     let patch = ClusterObjects.nodePatches(fixture.cluster, podSubnets: fixture.podSubnets)[0]
     #expect(patch.path == "/api/v1/nodes/alpha")
+    #expect(patch.content["metadata"]?["labels"]?["disk"] == "ssd")
     #expect(patch.content.json.contains("\"kubernetes.io/role\": \"edge\""))
     #expect(patch.content.json.contains("\"podCIDR\": \"10.244.0.0/24\""))
   }

@@ -27,7 +27,7 @@ import Values
     ("conntrack.maxPerCore", "/var/lib/kube-proxy/config.yaml: conntrack.maxPerCore: 0"),
     ("protectKernelDefaults", "CIS: 4.2.6"),
     ("failSwapOn", "set by: spec.hosts[].system.swap"),
-    ("/etc/systemd/system/kubelet.service", "--node-labels=tier=edge  # Labels"),
+    ("/etc/systemd/system/kubelet.service", "--hostname-override=alpha  # "),
     ("/etc/systemd/system/kubelet.service", "file, 0600 root:root, stage workers"),
     ("/var/lib/kubelet/config.yaml", "cgroupDriver  # Kubelet and runtime must agree"),
     ("/etc/kubernetes/pki/apiserver.crt", "read by: kube-apiserver.service"),

@@ -40,7 +40,7 @@ import Values
     Case(
       testDescription: "a missing label",
       labels: "{}",
-      summary: "1 labels",
+      summary: "label tier=leaf",
       labelsAfter: #"{"tier": "leaf"}"#
     ),
     Case(

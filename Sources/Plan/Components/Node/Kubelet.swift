@@ -150,12 +150,7 @@ package enum Kubelet: Component {
     {
       flags.append(.set("container-runtime-endpoint", socket))
     }
-    var labels = host.labels
-    // The user may join EKS without permission to change nodes, so the kubelet sets all labels that
-    // it is allowed to set.
-    if context.eks != nil { labels.merge(RuntimeClasses.labels(of: host)) { own, _ in own } }
-    labels.merge(context.eks?.hybrid?.nodeLabels ?? [:]) { $1 }
-    labels = labels.filter { Catalog.standard.kubeletMaySet(label: $0.key) }
+    let labels: [String: String] = ownLabels(context)
     if !labels.isEmpty {
       let text = labels.sorted { $0.key < $1.key }.map { "\($0.key)=\($0.value)" }
       flags.append(.set("node-labels", text.joined(separator: ",")))
@@ -165,6 +160,17 @@ package enum Kubelet: Component {
       flags.append(.set("register-with-taints", text.joined(separator: ",")))
     }
     return flags
+  }
+
+  /// Returns the labels with which the kubelet registers its node.
+  ///
+  /// The user may join EKS without permission to change nodes. In other clusters, `up` sets the labels
+  /// together with the pod subnet, so that a new label needs no restart.
+  private static func ownLabels(_ context: HostContext) -> [String: String] {
+    guard let eks = context.eks else { return [:] }
+    return context.host.labels.merging(RuntimeClasses.labels(of: context.host)) { own, _ in own }
+      .merging(eks.hybrid?.nodeLabels ?? [:]) { $1 }
+      .filter { Catalog.standard.kubeletMaySet(label: $0.key) }
   }
 
   /// Returns the flags for the name and address of the node.

@@ -11,14 +11,14 @@ package struct NodeDifference: Sendable, Equatable {
   ///
   /// It replaces the whole list of taints, and must not remove a taint added since the comparison.
   package let patch: JSONValue
-  /// For a plan: `pod subnet 10.16.0.0/24, 2 labels; taint a=b:NoSchedule; remove label tier`.
+  /// For a plan: `label disk=ssd; taint a=b:NoSchedule; remove label tier`.
   let summary: String
   let parts: [ObjectChange.Part]
 
   /// Returns nil if the node matches the spec.
   ///
   /// `node` is nil if it is unknown. `wanted` has the labels and the pod subnet of the spec, and `what`
-  /// describes them in the summary. `managed` are the labels and taints that earlier runs set.
+  /// describes them for a new node. `managed` are the labels and taints that earlier runs set.
   init?(
     node: JSONValue?,
     wanted: JSONValue,
@@ -66,7 +66,8 @@ package struct NodeDifference: Sendable, Equatable {
       drain.map { _ in .uncordon }
       + others.map { .other($0 == what ? "\($0) \(Digest(of: wanted.encoded).short)" : $0) }
     guard !parts.isEmpty else { return nil }
-    summary = (drain + others).joined(separator: "; ")
+    let named: [String] = node.flatMap { Self.changedMetadata(of: $0, wanted) } ?? [what]
+    summary = (drain + others.flatMap { $0 == what ? named : [$0] }).joined(separator: "; ")
 
     var metadata: [String: JSONValue] = ["labels": .object(labels)]
     if isMarked { annotations[DrainAnnotation.key] = .null }
@@ -79,6 +80,17 @@ package struct NodeDifference: Sendable, Equatable {
       spec["taints"] = list.with(added, without: Set(removed))
     }
     patch = .object(["metadata": .object(metadata), "spec": .object(spec)])
+  }
+
+  /// Names the labels and annotations that a node lacks; nil if it also lacks its pod subnet.
+  private static func changedMetadata(of node: JSONValue, _ wanted: JSONValue) -> [String]? {
+    if let spec = wanted["spec"], node["spec"]?.satisfies(spec) != true { return nil }
+    func changed(_ name: String) -> [(key: String, value: JSONValue)] {
+      (wanted["metadata"]?[name]?.object ?? [:]).filter { node["metadata"]?[name]?[$0] != $1 }
+        .sorted { $0.key < $1.key }
+    }
+    return changed("labels").map { "label \($0.key)=\($0.value.string ?? "")" }
+      + changed("annotations").map { "annotation \($0.key)" }
   }
 }
 
