@@ -19,11 +19,7 @@ import Testing
     try sandbox.write(kernel + "\n", to: "/settings/kernel/osrelease")
     try sandbox.write("5f0c\n", to: "/settings/kernel/random/boot_id")
     for (path, text) in files { try sandbox.write(text, to: path, mode: 0o755) }
-    // Times have whole seconds, and the time of the boot is rounded down twice.
-    if files.keys.contains(where: { $0.hasPrefix("/boot") }) {
-      _ = try await sandbox.run("sleep 2")
-    }
-    let wait = commands.isEmpty ? "" : "sleep 1; mkdir -p /boot; \(commands)\n"
+    let wait = commands.isEmpty ? "" : "sleep 2; mkdir -p /boot; \(commands)\n"
     let result = try await sandbox.run(wait + Probe.script())
     #expect(result.error.isEmpty, "\(result.error)")
     return try Probe.parse(result.output).facts
@@ -71,7 +67,7 @@ import Testing
 
   @Test(arguments: Userland.allCases) func theScriptWorksAlone(_ userland: Userland) async throws {
     let sandbox = try await Sandbox(userland)
-    let updates = "sleep 1; mkdir /boot; touch /boot/vmlinuz-99.1 /run/reboot-needed\n"
+    let updates = "sleep 2; mkdir /boot; touch /boot/vmlinuz-99.1 /run/reboot-needed\n"
     let output = try await sandbox.run(updates + RebootReason.script).output
     #expect(
       RebootReason.all(in: output) == [
@@ -95,6 +91,19 @@ import Testing
       sinceBoot: ":"
     )
     #expect(facts.rebootReasons == [.packages(names: ["glibc"])])
+  }
+
+  /// The machine's `btime` is 1000.9, and process 1 starts 5.9 s later, in the second 1006.
+  @Test(arguments: [(1005, false), (1006, false), (1007, true)])
+  func theSecondOfTheBoot(installed: Int, needsReboot: Bool) async throws {
+    let sandbox = try await Sandbox(.dash)
+    try sandbox.write("btime 1000\n", to: "/clock/stat")
+    try sandbox.write("1 (init) \(String(repeating: "0 ", count: 19))590 0\n", to: "/clock/1/stat")
+    try sandbox.write("#!/bin/sh\necho \(installed) glibc\n", to: "/stub/rpm", mode: 0o755)
+    try sandbox.write("", to: "/stub/dnf", mode: 0o755)
+    let script = RebootReason.script.replacing(/\/proc\/(1\/)?stat/) { "/clock/\($0.1 ?? "")stat" }
+    let reasons = RebootReason.all(in: try await sandbox.run(script).output) ?? []
+    #expect(reasons == (needsReboot ? [.packages(names: ["glibc"])] : []))
   }
 
   @Test(arguments: Userland.allCases) func packagesOfDebian(_ userland: Userland) async throws {

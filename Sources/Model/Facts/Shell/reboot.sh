@@ -20,7 +20,8 @@ reboot_reasons() {
   read -r line </proc/1/stat || line=''
   # shellcheck disable=SC2086 # the fields behind the command's name
   set -- ${line##*') '}
-  booted=$((${btime:-0} + ${20:-0} / 100))
+  # Both terms are rounded down, so their sum can be one less than the second of the boot.
+  booted=$((${btime:-0} + ${20:-0} / 100 + 1))
   # The first is Debian's and Ubuntu's, the second zypper's.
   for file in /run/reboot-required /run/reboot-needed; do
     [ ! -e "$file" ] || printf 'reboot-marker %s\n' "$file"
