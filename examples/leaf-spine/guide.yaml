@@ -5,7 +5,7 @@ spec:
   kubernetes: {version: v1.20.2}
   controlPlane: {endpoint: "1.1.1.1:6443"}
   network: {podCIDR: 10.16.0.0/16, serviceCIDR: 10.10.0.0/22, cni: {type: vxlan}}
-  artifacts: {sources: [published, build, {folder: images}]}
+  artifacts: {sources: [published, build, {directory: images}]}
   hostDefaults: {profile: eos, runtime: {engine: docker}}
   hosts:
     - {name: veos-b, ssh: service@172.20.0.2, nodeIP: 1.1.1.1, roles: [etcd, control-plane, worker]}

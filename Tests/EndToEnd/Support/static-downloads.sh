@@ -59,6 +59,6 @@ with_static_downloads() (
       at = index($0, text)
       if (at) $0 = substr($0, 1, at - 1) "{folder: \"" ENVIRON["DOWNLOADS"] "/" directory "\"}" substr($0, at + length(text))
     }
-    /^  artifacts: / { replace("published", "published"); replace("{folder: images}", "images") }
+    /^  artifacts: / { replace("published", "published"); replace("{directory: images}", "images") }
     { print }'
 )

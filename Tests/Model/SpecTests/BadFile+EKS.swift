@@ -90,7 +90,7 @@ extension BadFile {
       expected: [
         "c.yaml:7:7: error: spec.controlPlane.eks.cluster: is missing: hybrid nodes have no tag that names it",
         "c.yaml:7:22: warning: spec.controlPlane.eks.cloudProvider: has no effect: hybrid nodes are not EC2 instances",
-        "c.yaml:9:9: error: spec.controlPlane.eks.hybrid: hybrid nodes need aws_signing_helper, which Kubewright cannot download: copy the binaries to a directory as ARCH/NAME (amd64/cri-dockerd) and add {folder: PATH} to spec.artifacts.sources",
+        "c.yaml:9:9: error: spec.controlPlane.eks.hybrid: hybrid nodes need aws_signing_helper, which Kubewright cannot download: copy the binaries to a directory as ARCH/NAME (amd64/cri-dockerd) and add {directory: PATH} to spec.artifacts.sources",
         "c.yaml:14:7: error: spec.hosts[0].nodeIP: is missing: it is an IP address, such as 192.0.2.11",
       ]
     ),

@@ -27,7 +27,7 @@ extension BadFile {
         ("      roles: [worker]", "      roles: [worker]\n      runtime: {engine: docker}")
       ],
       expected: [
-        "c.yaml:28:25: error: spec.hosts[1].runtime.engine: the kubelet of Kubernetes 1.30 can use Docker only through cri-dockerd, which Kubewright cannot download: copy the binaries to a directory as ARCH/NAME (amd64/cri-dockerd) and add {folder: PATH} to spec.artifacts.sources"
+        "c.yaml:28:25: error: spec.hosts[1].runtime.engine: the kubelet of Kubernetes 1.30 can use Docker only through cri-dockerd, which Kubewright cannot download: copy the binaries to a directory as ARCH/NAME (amd64/cri-dockerd) and add {directory: PATH} to spec.artifacts.sources"
       ]
     ),
     Self(

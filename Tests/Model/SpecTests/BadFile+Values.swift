@@ -271,19 +271,19 @@ extension BadFile {
       edits: [
         (
           "  hosts:",
-          "  artifacts:\n    sources: [publishd, mirror, {mirror: ftp://x}, {folders: x}, {mirror: \"https://a.example\", folder: b}, build, build, {mirror: \"https://u:p@a.example/\"}]\n  hosts:"
+          "  artifacts:\n    sources: [publishd, mirror, {mirror: ftp://x}, {dirctry: x}, {mirror: \"https://a.example\", folder: b}, build, build, {mirror: \"https://u:p@a.example/\"}]\n  hosts:"
         )
       ],
       expected: [
         """
         c.yaml:18:15: error: spec.artifacts.sources[0]: 'publishd' is not a source of binaries \
-        (allowed: published, build, {mirror: …}, {folder: …}, {bundle: …}); did you mean \
+        (allowed: published, build, {mirror: …}, {directory: …}, {bundle: …}); did you mean \
         'published'?
         """,
         "c.yaml:18:25: error: spec.artifacts.sources[1]: needs a value: {mirror: \"https://mirror.example.com/kubernetes\"}",
         "c.yaml:18:42: error: spec.artifacts.sources[2].mirror: 'ftp://x' is not an http or https URL, such as https://mirror.example.com/kubernetes",
-        "c.yaml:18:53: error: spec.artifacts.sources[3].folders: is unknown (allowed: mirror, folder, bundle); did you mean 'folder'?",
-        "c.yaml:18:66: error: spec.artifacts.sources[4]: must have just one key (allowed: mirror, folder, bundle)",
+        "c.yaml:18:53: error: spec.artifacts.sources[3].dirctry: is unknown (allowed: mirror, directory, bundle); did you mean 'directory'?",
+        "c.yaml:18:66: error: spec.artifacts.sources[4]: must have just one key (allowed: mirror, directory, bundle)",
         """
         c.yaml:18:115: error: spec.artifacts.sources[6]: 'build' is listed twice, first at \
         c.yaml:18:108

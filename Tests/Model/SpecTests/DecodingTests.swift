@@ -110,6 +110,7 @@ struct DecodingTests {
   @Test(arguments: [
     ("version: v1.30.4", "version: v1.23.4"),
     ("  hosts:", "  artifacts: {sources: [published, {folder: mine}]}\n  hosts:"),
+    ("  hosts:", "  artifacts: {sources: [published, {directory: mine}]}\n  hosts:"),
   ])
   func acceptsDockerWithDockershimOrADirectory(_ edit: (String, String)) {
     let text = SpecFixture.text.replacing(edit.0, with: edit.1, maxReplacements: 1)

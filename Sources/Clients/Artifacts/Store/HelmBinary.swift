@@ -99,7 +99,7 @@ extension ArtifactStore {
         why: reasons.isEmpty ? nil : reasons.joined(separator: "\n"),
         remedy:
           "unpack \(DownloadSite.official.helm(for: machine, pins: pins).url) in a directory, and add "
-          + "{folder: PATH} to spec.artifacts.sources\(unchecked ?? "")"
+          + "{directory: PATH} to spec.artifacts.sources\(unchecked ?? "")"
       )
     }
   }

@@ -52,7 +52,7 @@ struct SourceResult: Sendable {
         "if this machine needs a proxy, set HTTPS_PROXY, and have the proxy allow these sites; "
           + "otherwise add a mirror or a directory that has them to spec.artifacts.sources"
       } else {
-        "put \(supplied.joined(separator: " and ")) into a directory, and add {folder: PATH} to "
+        "put \(supplied.joined(separator: " and ")) into a directory, and add {directory: PATH} to "
           + "spec.artifacts.sources; Kubewright cannot download them"
           + (missing.contains(.kubewright)
             ? "; or run the kubewright that scripts/static builds: hosts get a copy of it" : "")

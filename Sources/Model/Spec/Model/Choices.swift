@@ -215,13 +215,14 @@ extension Codec where Value == ArtifactsSpec.Source {
           get: { if case .mirror(let base) = $0 { base } else { nil } }
         ),
         Pair(
-          key: "folder",
+          key: "directory",
           doc: "A directory of binaries, as `ARCH/NAME` or `NAME`, and of image archives, as "
             + "`ARCH/images/*.tar` or `images/*.tar`, relative to this file. Every worker loads "
             + "the images.",
           codec: .path("a directory", example: "programs"),
           make: { .directory($0) },
-          get: { if case .directory(let path) = $0 { path } else { nil } }
+          get: { if case .directory(let path) = $0 { path } else { nil } },
+          aliases: ["folder"]
         ),
         Pair(
           key: "bundle",

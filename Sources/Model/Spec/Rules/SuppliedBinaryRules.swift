@@ -9,7 +9,7 @@ enum SuppliedBinaryRules {
 
   private static let supply =
     "copy the binaries to a directory as ARCH/NAME (amd64/cri-dockerd) and add "
-    + "{folder: PATH} to spec.artifacts.sources"
+    + "{directory: PATH} to spec.artifacts.sources"
 
   private static func hasDirectory(_ spec: ClusterSpec, _ context: DecodingContext) -> Bool {
     // An invalid source may have been meant as the directory of binaries.

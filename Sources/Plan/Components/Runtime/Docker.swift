@@ -227,7 +227,8 @@ extension HostContext {
         host: host.name,
         "the binary \(binaryName) for \(architecture) is missing",
         why: "kubewright cannot download it",
-        remedy: "copy it to a directory as \(architecture)/\(binaryName) and add {folder: PATH} to "
+        remedy:
+          "copy it to a directory as \(architecture)/\(binaryName) and add {directory: PATH} to "
           + "spec.artifacts.sources" + (alternative.map { "; \($0)" } ?? "")
       )
     }

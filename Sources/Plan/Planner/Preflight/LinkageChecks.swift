@@ -11,7 +11,7 @@ package enum LinkageChecks {
   private static let x86Loader = "/lib/ld-linux.so.2"
   private static let ownBinaries: String =
     "put statically linked binaries into a directory, and list it first in "
-    + "spec.artifacts.sources as {folder: PATH}; Go builds them with CGO_ENABLED=0"
+    + "spec.artifacts.sources as {directory: PATH}; Go builds them with CGO_ENABLED=0"
 
   /// Returns an error for each reason why the host cannot run binaries that the plan installs.
   package static func faults(of host: HostState) -> [Failure] {
