@@ -144,25 +144,28 @@ package struct ReportPage {
     )
   }
 
+  /// A row for each certificate that is due, and one for all others.
   private var certificates: [String] {
-    // CAs are valid for much longer.
-    func longest(_ isAuthority: Bool) -> Int {
-      let all = report.certificates.filter { ($0.daysToRenewal == nil) == isAuthority }
-      return max(1, all.map(\.daysLeft).max() ?? 1)
+    let all: [CertificateStatus] = report.certificates.sorted { $0.daysLeft < $1.daysLeft }
+    var rows: [[String]] = all.filter(\.isDue).map {
+      [text($0.name), text($0.signedBy), mark("\($0.daysLeft)", isGood: false), renewal($0)]
     }
-    let scales = [true: longest(true), false: longest(false)]
+    let healthy: [CertificateStatus] = all.filter { !$0.isDue }
+    if let first = healthy.first {
+      let next: CertificateStatus? = healthy.min {
+        ($0.daysToRenewal ?? .max) < ($1.daysToRenewal ?? .max)
+      }
+      rows.append([
+        "\(healthy.count) healthy",
+        text(healthy.map(\.signedBy).distinct.sorted().joined(separator: ", ")),
+        mark("\(first.daysLeft) or more", isGood: true), "the first \(renewal(next ?? first))",
+      ])
+    }
     return section(
       "Certificates",
-      ["Certificate", "Signed by", "Days left", "", "Renewal"],
-      report.certificates.sorted { $0.daysLeft < $1.daysLeft }.map { certificate in
-        let scale = scales[certificate.daysToRenewal == nil] ?? 1
-        return [
-          text(certificate.name), text(certificate.signedBy),
-          mark("\(certificate.daysLeft)", isGood: !certificate.isDue),
-          #"<meter min="0" max="\#(scale)" value="\#(certificate.daysLeft)"></meter>"#,
-          renewal(certificate),
-        ]
-      }
+      ["Certificate", "Signed by", "Days left", "Renewal"],
+      rows,
+      note: "`kubewright certs list` shows each certificate."
     )
   }
 
@@ -188,11 +191,16 @@ package struct ReportPage {
         let names: [String] = units + (run.objects.isEmpty ? [] : [NameList.of(run.objects)])
         return [
           text(run.start), text(changes(of: run)), text(names.joined(separator: ", ")),
-          text(run.hosts.sorted().joined(separator: ", ")), result(of: run),
+          unbroken(run.hosts.sorted()), result(of: run),
         ]
       },
       note: "Only runs from this state directory are listed. `state pull` does not add other runs."
     )
+  }
+
+  /// Returns a list that wraps only between its items, and not at their hyphens or spaces.
+  private func unbroken(_ items: [String]) -> String {
+    items.map { #"<span class="whole">\#(text($0))</span>"# }.joined(separator: ", ")
   }
 
   private func changes(of run: ClusterReport.Run) -> String {

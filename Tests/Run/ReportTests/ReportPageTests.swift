@@ -64,6 +64,19 @@ import Testing
     #expect(ReportPage(report).html.contains("Only m0 runs etcd") == (members == 1))
   }
 
+  @Test func healthyCertificatesShareOneRow() {
+    var report: ClusterReport = report()
+    report.certificates += [
+      .init(name: "late", signedBy: "cluster", daysLeft: 5, daysToRenewal: -3),
+      .init(name: "authority", signedBy: "etcd", daysLeft: 3000, daysToRenewal: nil),
+    ]
+    let page: String = ReportPage(report).html
+    #expect(page.ranges(of: #"data-heading="Certificate""#).count == 2)
+    for cell in ["late", "2 healthy", "200 or more", "the first in 100 days"] {
+      #expect(page.contains(">\(cell)<"))
+    }
+  }
+
   @Test func aMissingBackupIsNoProblem() {
     var report = report()
     report.hosts[0].safety = RecoveryReadiness(
