@@ -332,7 +332,7 @@ struct SimulatedOperator {
 
   private func rotate(_ rotation: Rotation, _ session: ClusterSession) async throws {
     let result = try await RotationOperation(session, rotation, timeout: Self.timeout).run { plan in
-      await world.agree(toText: plan.text)
+      await world.agree(toText: plan.text())
       if let pending = plan.pending { await world.agree(to: pending) }
       return true
     } agreesToMore: { [world] in

@@ -92,7 +92,8 @@ extension ObjectChange {
     change.identity = object.identity
     change.runsOrReplaces = object.groupKind == GroupKind("Job.batch")
     // The ApplySet's ConfigMap is derived from the other objects, so there is nothing to review.
-    if ApplySet.isParent(object) { change.parts = [] }
+    change.isBookkeeping = ApplySet.isParent(object)
+    if change.isBookkeeping { change.parts = [] }
     return change
   }
 

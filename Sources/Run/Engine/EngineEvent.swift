@@ -5,7 +5,11 @@ package import Planner
 
 /// The progress of an operation.
 package enum EngineEvent: Sendable {
-  /// A phase without changes: `connect and probe`, `observe`, …
+  /// The hosts are contacted, so ssh may prompt on the terminal.
+  case connecting
+  /// A part of the reading that precedes every plan: `binaries`, `observe`, …
+  case reading(String)
+  /// A part of an operation: `save etcd`, `verify`, …
   case phase(String)
   case hostDone(phase: String, host: String)
   /// A plan that runs without a confirmation prompt, and that the user has not seen yet.

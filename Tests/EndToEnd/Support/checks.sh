@@ -44,6 +44,9 @@ prints() { refuses 0 "$@"; }
 # said TEXT: the command of the last `prints` or `refuses` has printed TEXT too.
 said() { grep -F -- "$1" "$work/refused.log"; }
 
+# said_at_most COUNT: that command has printed no more lines.
+said_at_most() { cat "$work/refused.log" && [ "$(wc -l <"$work/refused.log")" -le "$1" ]; }
+
 # satisfies JQ-ARGUMENT...: the filter has results, and none is false or null. jq's own exit status is 0 without input.
 satisfies() (
   results=$(jq -c "$@") || exit 1

@@ -53,7 +53,7 @@ part_ending() {
   on node-2 sh -c 'mount --bind /bin/false "$(command -v runc)"'
   check "$fault: a rebuild fails" refuses 1 'starts no pod after its rebuild' kubewright up --rebuild node-2 --timeout 30
   on node-2 sh -c 'umount "$(command -v runc)"'
-  cure 'prints "a pod starts on node-2" kubewright up --rebuild node-2 && lacks probe kubectl get pods -n kube-system'
+  cure 'prints "a pod starts on node-2" kubewright up -v --rebuild node-2 && lacks probe kubectl get pods -n kube-system'
 }
 
 resolve_with() { each sh -c "echo '${1:+nameserver $1}' >/etc/resolv.conf"; }

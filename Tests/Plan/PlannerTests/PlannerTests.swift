@@ -359,6 +359,28 @@ import Foundation
     )
   }
 
+  @Test func aPlanBeginsWithTheUsersChange() {
+    var list: ObjectChange =
+      ObjectChange(action: .update, name: "list", summary: "", diff: "+kinds", reason: "")
+    list.isBookkeeping = true
+    let shop = ObjectChange(action: .create, name: "namespace/shop", summary: "new", reason: "")
+    let plan: ClusterPlan = plan([], objects: [.objects: [list], .addons: [shop]])
+    #expect(
+      PlanText.proposal(plan, isVerbose: false) == """
+        Plan for test (v1.20.2)
+
+        Stage 1: add-ons and manifests
+            + namespace/shop  new
+
+        Kubewright also updates its list of objects, in list.
+        2 API objects to apply
+
+        """
+    )
+    #expect(PlanText.proposal(plan, isVerbose: true).contains("+kinds"))
+    #expect(PlanText.render(plan, .everything).contains("+kinds"))
+  }
+
   @Test func aPlanListsLaterUpgradesAndWarnings() throws {
     let change = Change(
       id: ResourceID(kind: "binary", name: "/usr/local/bin/kubelet"),

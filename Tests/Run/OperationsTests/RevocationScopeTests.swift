@@ -29,6 +29,23 @@ import Values
     #expect(record.replacesAllKeys == replacesAllKeys)
   }
 
+  @Test func `a summary of the steps names each disruption`() {
+    let cluster: ClusterSpec = ClusterSpec(
+      name: "demo",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: []
+    )
+    let plan: RotationPlan = RotationPlan(Self.revocation(of: .controlPlane), of: cluster)
+    let text: String = plan.text()
+    for words in ["delete all pods of", "6 times: update", "restart all Dep", "delete the node"] {
+      #expect(text.contains(words))
+    }
+    #expect(!text.contains("trust a new") && plan.text(isVerbose: true).contains("trust a new"))
+    let expired = RotationPlan(.authority(.cluster), of: cluster, at: .none, expired: [.etcd])
+    #expect(expired.text().contains("these CAs have expired: etcd"))
+  }
+
   private static func revocation(
     of role: Role,
     service: MaintenanceServiceSpec? = MaintenanceServiceSpec(),

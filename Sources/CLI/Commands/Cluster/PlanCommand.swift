@@ -45,8 +45,9 @@ struct PlanCommand: AsyncParsableCommand {
   @Flag(help: "Omit the file diffs.")
   var brief = false
 
-  @Flag(name: .shortAndLong, help: "Show each change, and the content of new files too.")
-  var verbose = false
+  @OptionGroup var detail: VerboseOption
+
+  private var verbose: Bool { detail.verbose }
 
   @Option(
     help: ArgumentHelp("Show only this host (repeat for more).", valueName: "name"),
@@ -84,7 +85,8 @@ struct PlanCommand: AsyncParsableCommand {
   /// Prints the plan, and returns whether it has changes.
   /// - Throws: `ExitCode(1)` if something does not work, so that scheduled runs report it.
   private func printPlan(_ console: Console) async throws -> Bool {
-    try await arguments.spec.session(console, showsWarnings: true) { session in
+    await detail.apply(to: console)
+    return try await arguments.spec.session(console, showsWarnings: true) { session in
       try session.requireHosts(host)
       var plan: ClusterPlan
       if let save {
@@ -110,14 +112,14 @@ struct PlanCommand: AsyncParsableCommand {
       let meetsDamage =
         plan.meetsDamage || detailedExitcode && plan.isEmpty && !plan.leftovers.isEmpty
       if !host.isEmpty { plan = plan.part(of: host) }
-      let detail: PlanDetail = verbose ? .everything : brief ? .brief : .changes
+      let shown: PlanDetail = verbose ? .everything : brief ? .brief : .changes
       switch output {
       case .json: await console.out(try jsonText(plan))
-      case .markdown: await console.out(PlanMarkdown.render(plan, detail, reasons: why))
+      case .markdown: await console.out(PlanMarkdown.render(plan, shown, reasons: why))
       case .text where PlanOverview.suits(plan) && !verbose && !why && host.isEmpty:
         await console.show(plan: PlanOverview.render(plan), isResult: true)
       case .text:
-        await console.show(plan: PlanText.render(plan, detail, reasons: why), isResult: true)
+        await console.show(plan: PlanText.render(plan, shown, reasons: why), isResult: true)
       }
       if plan.isEmpty, pool.changesMembers {
         await console.say("`kubewright up` would change only the members of open groups.")

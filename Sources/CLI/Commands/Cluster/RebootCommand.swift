@@ -41,7 +41,10 @@ struct RebootCommand: ConsoleCommand {
 
   @OptionGroup var tolerated: TolerateOption
 
+  @OptionGroup var detail: VerboseOption
+
   func run(_ console: Console) async throws {
+    await detail.apply(to: console)
     let request = RebootRequest(hosts: hosts, isIfNeeded: ifNeeded, updates: update)
     try await spec.session(console, locking: lock, needsRelease: false) { session in
       let operation = RebootOperation(

@@ -81,6 +81,8 @@ struct RestoreCommand: ConsoleCommand {
 
   @OptionGroup var tolerated: TolerateOption
 
+  @OptionGroup var detail: VerboseOption
+
   var restartFlag: String? { again ? "--again" : nil }
 
   func validate() throws {
@@ -102,6 +104,7 @@ struct RestoreCommand: ConsoleCommand {
   }
 
   func run(_ console: Console) async throws {
+    await detail.apply(to: console)
     guard !undo else { return try await bringPreviousData(console) }
     guard let backup else {
       return try await restore(RestoreInput(host: from ?? "", snapshot: snapshot), console)

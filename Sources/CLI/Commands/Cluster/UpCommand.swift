@@ -33,8 +33,7 @@ struct UpCommand: ConsoleCommand {
   @Flag(help: "Skip the checks at the end, and those on nodes where kube-proxy is removed.")
   var noVerify = false
 
-  @Flag(name: .shortAndLong, help: "List each change of new hosts, instead of an overview.")
-  var verbose = false
+  @OptionGroup var detail: VerboseOption
 
   @Option(
     name: .customLong("plan"),
@@ -52,6 +51,7 @@ struct UpCommand: ConsoleCommand {
   @OptionGroup var rebuilt: RebuildOption
 
   func run(_ console: Console) async throws {
+    await detail.apply(to: console)
     let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
     try await arguments.spec.session(console, locking: lock, showsWarnings: true, isUp: true) {
       try await $0.exclusively(.up) {
@@ -124,11 +124,11 @@ struct UpCommand: ConsoleCommand {
         Approval(
           of: try await ReviewedPlan(plan, from: file, for: session),
           allowsLosses: !losses.noDestroy
-        ) { await console.propose($0, isVerbose: verbose) }
+        ) { await console.propose($0) }
       } else {
         Approval(allowsLosses: !losses.noDestroy) {
           if yes { try session.requireNoSilentRollback(by: $0) }
-          return try await console.agrees(to: $0, yes, isVerbose: verbose)
+          return try await console.agrees(to: $0, yes)
         }
       }
     let operation = ApplyOperation(

@@ -17,17 +17,17 @@ struct VerifyCommand: ConsoleCommand {
   @Option(name: .shortAndLong, help: "Print text or json.")
   var output: OutputFormat = .text
 
-  @Flag(name: .shortAndLong, help: "List the checks that passed too.")
-  var verbose = false
+  @OptionGroup var detail: VerboseOption
 
   @Flag(help: "Check the hosts against the CIS Kubernetes Benchmark instead; it starts no pod.")
   var cis: Bool = false
 
   func run(_ console: Console) async throws {
+    await detail.apply(to: console)
     try await arguments.spec.session(console) { session in
       let operation = VerifyOperation(session, timeout: arguments.spec.wait)
       guard !cis else { return try await show(try await operation.cisChecks(), console) }
-      try await CheckReport(try await operation.run(), isVerbose: verbose).print(console, output)
+      try await CheckReport(try await operation.run()).print(console, output)
       let findings = await StatusOperation(session).findings(explaining: "")
       if findings.isBroken {
         await console.say("\n`kubewright status` finds more:" + findings.text)
@@ -40,32 +40,38 @@ struct VerifyCommand: ConsoleCommand {
     if output == .json {
       await console.out(try jsonText(checks))
     } else {
-      let blocks: [String] = checks.map { check in
-        let verdict: String = check.verdict == .pass ? "pass" : check.verdict.rawValue.uppercased()
-        let details: [String?] = [
-          "\(NameList.of(check.hosts)): \(check.seen)",
-          check.exception.map { "on purpose: \($0)" },
-          check.verdict == .fail ? "fix: \(check.fix)" : nil,
-        ]
-        return "\(verdict)  \(check.id)  \(check.description)\n"
-          + details.compactMap(\.self).map { "      \($0)\n" }.joined()
-      }
-      await console.out(blocks.joined() + "\n")
+      let listed: [CISCheck] = detail.verbose ? checks : checks.filter { $0.verdict != .pass }
+      let blocks: [String] = Self.blocks(of: listed)
+      if !blocks.isEmpty { await console.out(blocks.joined() + "\n") }
       await console.out(checks.summary + "\n", isGood: hasPassed)
     }
     guard hasPassed else { throw ExitCode(1) }
+  }
+
+  /// Returns a block for each check and verdict, with a line for each value that hosts have.
+  private static func blocks(of checks: [CISCheck]) -> [String] {
+    func key(_ check: CISCheck) -> String { "\(check.id) \(check.verdict)" }
+    return checks.map(key).distinct.compactMap { name -> String? in
+      let all: [CISCheck] = checks.filter { key($0) == name }
+      guard let check = all.first else { return nil }
+      let verdict: String = check.verdict == .pass ? "pass" : check.verdict.rawValue.uppercased()
+      let advice: [String?] = [
+        check.exception.map { "on purpose: \($0)" },
+        check.verdict == .fail ? "fix: \(check.fix)" : nil,
+      ]
+      let seen: [String] = all.map { "\(NameList.of($0.hosts)): \($0.seen)" }
+      return "\(verdict)  \(check.id)  \(check.description)\n"
+        + (seen + advice.compactMap(\.self)).map { "      \($0)\n" }.joined()
+    }
   }
 }
 
 /// The results of a cluster's checks, as text or JSON.
 struct CheckReport {
   private let checks: [Check]
-  private let isVerbose: Bool
 
-  /// `isVerbose`: whether the text lists the checks that passed.
-  init(_ checks: [Check], isVerbose: Bool = false) {
+  init(_ checks: [Check]) {
     self.checks = checks
-    self.isVerbose = isVerbose
   }
 
   var hasPassed: Bool { checks.allSatisfy(\.passed) }
@@ -85,28 +91,16 @@ struct CheckReport {
     switch format {
     case .json: await console.out(try jsonText(checks))
     case .text:
-      let text: String = isVerbose ? Self.table(of: checks, columns: Terminal.outputColumns) : areas
-      if !text.isEmpty { await console.out(text) }
+      let listed: [Check] = await console.isVerbose ? checks : failed
+      if !listed.isEmpty {
+        await console.out(Self.table(of: listed, columns: Terminal.outputColumns))
+      }
       await console.out(summary, isGood: hasPassed)
     case nil:
       if !failed.isEmpty {
         await console.say(Self.table(of: failed, columns: Terminal.errorColumns) + summary)
       }
     }
-  }
-
-  /// A summary line for each area, followed by the failed checks.
-  private var areas: String {
-    var names: [String] = []
-    for check in checks where !names.contains(check.area) { names.append(check.area) }
-    let rows = names.map { name in
-      let all = checks.filter { $0.area == name }
-      let failed = all.count { !$0.passed }
-      return [name, "\(all.count - failed) ok" + (failed > 0 ? ", \(failed) FAILED" : "")]
-    }
-    let failed = checks.filter { !$0.passed }
-    return Commands.table(rows)
-      + (failed.isEmpty ? "" : "\n" + Self.table(of: failed, columns: Terminal.outputColumns))
   }
 
   /// Returns a row for each check; a long error appears only once.

@@ -84,6 +84,7 @@ private struct RenewCommand: ConsoleCommand {
   }
 
   private func renewDue(_ console: Console) async throws {
+    await options.detail.apply(to: console)
     try await spec.agreedSession(console, locking: options.lock) { session in
       guard !dryRun else {
         try session.requireAdmission(of: .renew)

@@ -18,6 +18,8 @@ struct RotationOptions: ParsableArguments {
 
   @OptionGroup var tolerated: TolerateOption
 
+  @OptionGroup var detail: VerboseOption
+
   /// Shows the plan, asks for confirmation, and runs the rotation; `success` gets the number of
   /// secrets that a new key encrypts.
   /// - Throws: `Declined`, and the errors of `up`.
@@ -29,6 +31,7 @@ struct RotationOptions: ParsableArguments {
     passphrase: PassphraseOptions? = nil,
     success: (Int) -> String
   ) async throws {
+    await detail.apply(to: console, usual: .phases)
     var operation = RotationOperation(
       session.tolerating(tolerated.names),
       rotation,
@@ -37,7 +40,7 @@ struct RotationOptions: ParsableArguments {
     )
     if let passphrase { operation.newPassphrase = { try passphrase.new() } }
     let result: RotationOperation.Result? = try await operation.run { plan in
-      await console.show(plan: plan.text, isResult: dryRun)
+      await console.show(plan: plan.text(isVerbose: detail.verbose), isResult: dryRun)
       if losses.noDestroy { try plan.requireNoLosses() }
       if !dryRun { try await console.require("Apply this plan?", yes) }
       return !dryRun

@@ -15,6 +15,16 @@ import Foundation
 ///
 /// On a terminal, the last line shows the current status.
 actor Console {
+  /// Which progress gets permanent lines; notes, warnings and failures always do.
+  enum Detail {
+    /// The phases of an operation that runs many plans, and one line for each plan.
+    case phases
+    /// In a log, also the stages and the hosts that got uploads.
+    case stages
+    case everything
+  }
+
+  private var detail: Detail = .everything
   private let started = ContinuousClock.now
   private let live: Bool
   private var statusLine: StatusLine?
@@ -31,6 +41,13 @@ actor Console {
   init() {
     live = isatty(STDERR_FILENO) == 1
   }
+
+  func use(_ detail: Detail) { self.detail = detail }
+
+  var isVerbose: Bool { detail == .everything }
+
+  /// Whether stages get permanent lines, instead of a place in the status.
+  var logsStages: Bool { isVerbose || detail == .stages && !live }
 
   /// Writes a permanent line with the time since the start: `[ 12.3s] host: step`.
   func log(_ text: String, isGood: Bool? = nil) {
@@ -66,7 +83,7 @@ actor Console {
   /// after each long silence.
   func breakSilence() async {
     while (try? await Task.sleep(for: .seconds(1))) != nil {
-      if let line = statusLine, !Prompt.isAsking {
+      if let line = statusLine {
         statusLine = line.aged(at: .now)
         clear()
         redraw()
@@ -135,7 +152,7 @@ actor Console {
   }
 
   /// Shows a plan that the user is about to confirm: an overview of new hosts unless `isVerbose`.
-  func propose(_ plan: ClusterPlan, isVerbose: Bool = false) {
+  func propose(_ plan: ClusterPlan) {
     show(plan: PlanText.proposal(plan, isVerbose: isVerbose))
   }
 
@@ -184,8 +201,8 @@ actor Console {
   }
 
   /// Shows a plan, and returns whether the user confirms it or has passed `--yes`.
-  func agrees(to plan: ClusterPlan, _ yes: Bool, isVerbose: Bool = false) throws -> Bool {
-    propose(plan, isVerbose: isVerbose)
+  func agrees(to plan: ClusterPlan, _ yes: Bool) throws -> Bool {
+    propose(plan)
     return try yes || confirm("Apply this plan?", flag: "--yes")
   }
 
@@ -197,11 +214,11 @@ actor Console {
   }
 
   private func clear() {
-    if statusLine != nil { control("\r\u{1B}[K", STDERR_FILENO) }
+    if statusLine != nil, !Prompt.isAsking { control(Terminal.eraseLine, STDERR_FILENO) }
   }
 
   private func redraw() {
-    guard let statusLine else { return }
+    guard let statusLine, !Prompt.isAsking else { return }
     let columns = Terminal.columns(of: STDERR_FILENO)
     write(statusLine.rendered(after: "[\(elapsed)] ", columns: columns), to: STDERR_FILENO)
   }

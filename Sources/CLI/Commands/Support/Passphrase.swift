@@ -61,7 +61,7 @@ struct PassphraseOptions: ParsableArguments {
       }
       return Sensitive(String(line))
     }
-    guard let passphrase = try Prompt.secret(prompt) else {
+    guard let passphrase = try Terminal.secret(prompt) else {
       throw Failure(
         .invalidInput,
         "a passphrase is required, but standard input is not a terminal",

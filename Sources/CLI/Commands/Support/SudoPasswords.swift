@@ -15,7 +15,7 @@ actor SudoPasswords {
 
   init(
     of hosts: [HostSpec],
-    question: @escaping @Sendable (String) throws -> Sensitive? = Prompt.secret
+    question: @escaping @Sendable (String) throws -> Sensitive? = Terminal.secret
   ) {
     self.hosts = hosts.map(\.name)
     self.question = question

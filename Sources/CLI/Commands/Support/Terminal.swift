@@ -6,6 +6,14 @@ import Values
 
 /// Standard output and standard error.
 enum Terminal {
+  static let eraseLine: String = "\r\u{1B}[K"
+
+  /// Prompts for a password in the place of the status line; returns nil without a terminal.
+  /// - Throws: `CancellationError` after Ctrl-C.
+  static func secret(_ question: String) throws -> Sensitive? {
+    try Prompt.secret((isatty(STDERR_FILENO) == 1 ? eraseLine : "") + question)
+  }
+
   /// Writes all of `text`, even if another process has made the descriptor non-blocking.
   /// - Throws: `Errno`.
   static func write(_ text: String, to descriptor: Int32) throws {

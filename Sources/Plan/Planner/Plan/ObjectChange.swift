@@ -34,6 +34,8 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var isAwaited = true
   /// Whether this is a removal that waits until the end, when the replacing workloads are running.
   package var followsRollouts: Bool = false
+  /// Whether the change only keeps Kubewright's list of its objects up to date.
+  package var isBookkeeping: Bool = false
 
   /// When a change is made; a chart's changes run in the order of these cases.
   package enum Phase: Sendable, Comparable, CaseIterable {

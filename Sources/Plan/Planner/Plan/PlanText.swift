@@ -10,15 +10,21 @@ package enum PlanDetail: Sendable {
   case brief
   /// Also how the content of existing files and objects changes.
   case changes
+  /// Also how Kubewright's own records change.
+  case bookkeeping
   /// Also the content of new files and objects, and the digests of binaries.
   case everything
 
   func shows(_ action: Change.Action) -> Bool {
     switch self {
     case .brief: false
-    case .changes: action != .create
+    case .changes, .bookkeeping: action != .create
     case .everything: true
     }
+  }
+
+  func folds(_ object: ObjectChange) -> Bool {
+    object.isBookkeeping && (self == .brief || self == .changes)
   }
 }
 
@@ -42,7 +48,10 @@ package enum PlanText {
       lines += plan.credentials.map { "  + \($0)" }
       lines.append("")
     }
-    for (index, stage) in plan.stages.enumerated() {
+    let stages: [PlannedStage] = plan.stages.filter {
+      !$0.hosts.isEmpty || $0.objects.isEmpty || !$0.objects.allSatisfy(detail.folds)
+    }
+    for (index, stage) in stages.enumerated() {
       lines +=
         ["Stage \(index + 1): \(title(stage.stage))"] + render(stage, detail, reasons: reasons)
       lines +=
@@ -62,6 +71,9 @@ package enum PlanText {
       lines += HostLines(upgrade.hosts, detail).text
       lines += objectLines(upgrade.objects, detail, reasons: reasons) + [""]
     }
+    if let own = plan.stages.flatMap(\.objects).first(where: detail.folds) {
+      lines.append("Kubewright also updates its list of objects, in \(own.name).")
+    }
     if lines.contains(where: hasHiddenValues) { lines += [hiddenValues, ""] }
     lines += [summary(plan)] + ending(plan)
     return lines.joined(separator: "\n") + "\n"
@@ -72,8 +84,8 @@ package enum PlanText {
   /// New hosts get an overview unless `isVerbose`.
   package static func proposal(_ plan: ClusterPlan, isVerbose: Bool) -> String {
     guard plan.restored == nil else { return RestoreText.render(plan) }
-    return PlanOverview.suits(plan) && !isVerbose
-      ? PlanOverview.render(plan) : render(plan, .changes)
+    guard !isVerbose else { return render(plan, .bookkeeping) }
+    return PlanOverview.suits(plan) ? PlanOverview.render(plan) : render(plan, .changes)
   }
 
   private static let hiddenValues: String =
@@ -165,7 +177,7 @@ package enum PlanText {
     _ detail: PlanDetail,
     reasons: Bool
   ) -> [String] {
-    objects.flatMap { object in
+    objects.filter { !detail.folds($0) }.flatMap { object in
       lines(
         "\(object.action.symbol) \(object.name)  \(object.summary)"
           + (object.note.map { " (\($0))" } ?? ""),

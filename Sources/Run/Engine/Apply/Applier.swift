@@ -416,7 +416,8 @@ package struct Applier: Sendable {
         changed: Set(changed)
       )
       let done: [String] =
-        noted.hasOpenRollouts ? [] : changed.filter { !found.objects.held.identities.contains($0) }
+        noted.hasOpenRollouts
+        ? [] : changed.filter { !found.objects.skippedObjects.identities.contains($0) }
       try await setPendingRollouts { $0.subtracting(done) }
       await found.objects.reportRefusedPods(to: healthCheck.events)
     }

@@ -38,7 +38,7 @@ struct SelfManagedControlPlane: ControlPlane {
   )
     async throws -> (ObservedState, any ControlPlane)
   {
-    if case .live = source { await stateReader.events(.phase("credentials")) }
+    if case .live = source { await stateReader.events(.reading("credentials")) }
     let credentials = try await stateReader.store.draft(cluster: stateReader.cluster)
     // Use only working hosts. Otherwise each request would wait for an unresponsive server.
     let found = Self(credentials, asking: hosts.working, stateReader)

@@ -42,7 +42,7 @@ package struct EtcdObserver: Sendable {
       }
     }
     guard found.hasData.values.contains(true) else { return found }
-    await events(.phase("etcd members"))
+    await events(.reading("etcd members"))
     let withData = Set(found.hasData.filter(\.value).keys)
     async let ofAll = ask(withData, clients)
     found.disks = try await disks(facts.filter { found.hasData[$0.key] != nil })

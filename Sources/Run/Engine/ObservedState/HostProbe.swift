@@ -18,12 +18,12 @@ package struct HostProbe: Sendable {
 
   /// - Throws: `Failures` if a host does not answer.
   package func all(_ hosts: [String]? = nil) async throws -> [String: ProbeResult] {
-    await events(.phase("connect and probe"))
+    await events(.connecting)
     return try await fleet.all(of: hosts, read)
   }
 
   package func each(_ hosts: [String]? = nil) async throws -> Fleet.Outcomes<ProbeResult> {
-    await events(.phase("connect and probe"))
+    await events(.connecting)
     return try await fleet.each(of: hosts, read)
   }
 

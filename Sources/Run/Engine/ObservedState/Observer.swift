@@ -127,7 +127,7 @@ package struct Observer: Sendable {
     } while !observedState.hasDifferences && !observedState.route.isEmpty
     let comparison = ObservedState.Comparison(
       changes: observedState.objects,
-      skipped: objects.held.reasons + applicationFailures,
+      skipped: objects.skippedObjects.reasons + applicationFailures,
       bringsNetwork: objects.bringsNetwork,
       // Only `up` needs this to trigger a follow-up plan; a restore always makes one.
       isPartial: objects.isBlind && observedState.running != nil && intent.appliesSpec,
@@ -381,7 +381,7 @@ package struct Observer: Sendable {
   )
     async throws -> [String: [StagedResource]]
   {
-    await events(.phase("binaries"))
+    await events(.reading("binaries"))
     let contexts = try await stateReader.renderer.contexts(
       observedState,
       controlPlane,
@@ -404,7 +404,7 @@ package struct Observer: Sendable {
     async throws
     -> [HostState]
   {
-    await events(.phase("observe"))
+    await events(.reading("observe"))
     let seen = try await stateReader.fleet.all(of: Array(desired.keys)) { member in
       let host = member.spec.name
       let all: [StagedResource] = desired[host] ?? []

@@ -183,7 +183,7 @@ package struct StateReader: Sendable {
       after: known,
       self
     )
-    await events(.phase("binaries"))
+    await events(.reading("binaries"))
     let contexts = try await renderer.contexts(observedState, controlPlane, files, naming: naming)
     return (contexts, { try controlPlane.save(observedState, in: state) })
   }

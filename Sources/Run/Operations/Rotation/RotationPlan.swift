@@ -50,6 +50,14 @@ enum RotationStep: Sendable, Equatable {
   case isolateNodes([String])
   case deleteNodes([String])
 
+  /// Whether a plan that does not list all steps must name this one, because its head does not.
+  var needsMention: Bool {
+    switch self {
+    case .replaceExpired, .reissue: true
+    default: effect.impact != .reads && effect.impact != .replacesCredentials
+    }
+  }
+
   /// The step's impact and description; the switch has no default, so every new step must declare
   /// them.
   var effect: (impact: Impact, words: String) {
@@ -226,19 +234,32 @@ package struct RotationPlan: Sendable {
       + "\n"
   }
 
-  package var text: String { summary + (revocation == nil ? "" : "\n" + manualSteps) }
+  /// Returns the plan, which summarizes its steps unless `isVerbose`.
+  package func text(isVerbose: Bool = false) -> String {
+    summary(isVerbose: isVerbose) + (revocation == nil ? "" : "\n" + manualSteps)
+  }
 
-  private var summary: String {
-    let numbered: [String] = steps.map(\.effect.words).filter { !$0.isEmpty }.enumerated().map {
-      "  \($0 + 1). \($1)"
+  private func stepLines(isVerbose: Bool) -> [String] {
+    let all: [RotationStep] = steps.filter { !$0.effect.words.isEmpty }
+    let named: [String] = all.filter(\.needsMention).map(\.effect.words)
+    guard !isVerbose, named.count < all.count else {
+      return ["In this order"] + all.enumerated().map { "  \($0 + 1). \($1.effect.words)" }
     }
+    return ["Among its \(all.count) steps (--verbose lists all)"]
+      + named.distinct.map { (words: String) -> String in
+        let times: Int = named.count { $0 == words }
+        return "  * \(times > 1 ? "\(times) times: " : "")\(words)"
+      }
+  }
+
+  private func summary(isVerbose: Bool) -> String {
     let notes: [String?] = [
       continues ? "This continues an interrupted run." : nil, RotationSteps.commandNotice(cluster),
     ]
     let sections: [[String]] = [
       ["Plan for \(cluster.name)"] + (meaning + notes.compactMap(\.self)).map { "  \($0)" },
       pending.map(PlanText.skipped) ?? [], warnings.map { "warning: \($0)" },
-      ["In this order"] + numbered,
+      stepLines(isVerbose: isVerbose),
     ]
     let text: String =
       sections.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
