@@ -21,21 +21,36 @@ struct CheckoutTests {
     String(decoding: try Data(contentsOf: URL(filePath: "\(docs)/\(name)")), as: UTF8.self)
   }
 
-  /// The files into which the manual writes kubeconfigs with credentials, and its passwords.
+  /// The files of the manual that hold no secret, and the formats that follow `-o`.
+  private static let harmless: Set<String> = [
+    "audit.yaml", "certificates/rack-1.crt", "cluster.yaml", "hosts.json", "multipath.conf",
+    "plan.json", "rack-1.csr", "rack-1.ext", "registry-ca.crt", "report.sh", "team.conf",
+    "go-template", "json", "prometheus", "text", "yaml",
+  ]
+
+  /// All other files that the manual's commands write or its specs name.
+  ///
+  /// A file that is new in the manual must be ignored by git, or else be listed as harmless.
   private static func secretsOfTheManual() throws -> [String] {
     let pages = try FileManager.default.contentsOfDirectory(atPath: docs).filter {
       $0.hasSuffix(".md")
     }
-    let text: String = try pages.map(page).joined()
-    let patterns: [Regex<(Substring, Substring)>] = [
-      #/kubewright kubeconfig (?:--user .*)?> *([\w.-]+)/#, #/passwordFile: ([\w.-]+)/#,
-      #/from: ([\w.-]+), secret: true/#, #/ansible-inventory .*> *([\w.-]+)/#,
-      #/`(out/[\w./-]+)`/#,
+    let text: String = try (pages + ["../README.md"]).map(page).joined()
+    let commands: String = text.split(separator: "```")
+      .filter { $0.hasPrefix("sh\n") || $0.hasPrefix("console\n") }.joined()
+    let patterns: [(String, Regex<(Substring, Substring)>)] = [
+      (commands, #/ (?:>>? ?|-(?:o|out|keyout|-output|-save|-passphrase-file) )(\w[\w./-]*)/#),
+      (text, #/(?:[a-z]File|from): (\w[\w./-]*)/#), (text, #/(\w+\.secret\.\w+)/#),
+      (text, #/`((?:out|keys)/[\w./-]+)`/#),
     ]
-    return patterns.flatMap { pattern -> [String] in
-      let names: [String] = text.matches(of: pattern).map { String($0.output.1) }
+    let names: [String] = patterns.flatMap { source, pattern -> [String] in
+      let names: [String] = source.matches(of: pattern).map { String($0.output.1) }
       #expect(!names.isEmpty)
       return names
+    }
+    // A directory appears through its files.
+    return names.filter { name in
+      !harmless.contains(name) && !names.contains { $0.hasPrefix("\(name)/") }
     }
   }
 

@@ -34,7 +34,9 @@ struct ValidateCommand: ConsoleCommand {
       cluster.hosts[index].ssh?.identityFile = spec.identityFile
     }
     let files = try await SpecFileProblems(of: cluster, allowsMissing: allowMissing)
-    for warning in files.warnings { await console.say("warning: \(warning)") }
+    for warning in files.warnings + (await SecretsInGit.warnings(for: cluster)) {
+      await console.say("warning: \(warning)")
+    }
     guard files.faults.isEmpty else { throw Failures(files.faults) }
     let version = cluster.kubernetes.version
     let hosts = cluster.hosts.isEmpty ? "hosts not checked" : counted(cluster.hosts.count, "host")

@@ -42,6 +42,15 @@ struct GitCheckout: Sendable {
     return !isShallow || head.time < commit.time ? name : nil
   }
 
+  /// Returns the files at or below `name` that git tracks, or that `git add` would take.
+  func unignoredFiles(at name: String) async -> [(path: String, isTracked: Bool)] {
+    let list: String? =
+      await git("ls-files", "-ztco", "--exclude-standard", "--", ":(literal)\(name)")
+    return (list ?? "").split(separator: "\0").map {
+      (path: "\(directory)/\($0.dropFirst(2))", isTracked: !$0.hasPrefix("?"))
+    }
+  }
+
   private func git(_ words: String...) async -> String? {
     let command: LocalCommand = LocalCommand(
       ["git"] + words,
