@@ -8,26 +8,26 @@ package struct KubewrightCommand: AsyncParsableCommand {
   package static let configuration = CommandConfiguration(
     commandName: "kubewright",
     abstract: "Turn Linux machines into a Kubernetes cluster.",
-    discussion: """
-      Exit codes: 0 success, 1 failure, 2 invalid spec or topology (with plan --detailed-exitcode: \
-      there are changes), 64 wrong usage, 130 interrupted. Results go to standard output, \
-      everything else to standard error.
-      """,
+    discussion: "Exit codes: 0 success, 1 failure, 2 invalid input, 64 bad usage, 130 Ctrl-C.",
     version: "0.1.0",
-    subcommands: [VersionCommand.self, CompletionCommand.self],
     groupedSubcommands: [
+      CommandGroup(
+        name: "Main",
+        subcommands: [
+          InitCommand.self, PlanCommand.self, UpCommand.self, StatusCommand.self,
+          KubeconfigCommand.self,
+        ]
+      ),
       CommandGroup(
         name: "Spec",
         subcommands: [
-          InitCommand.self, ValidateCommand.self, SchemaCommand.self, ExplainCommand.self,
+          ValidateCommand.self, ExplainCommand.self, RenderCommand.self, SchemaCommand.self,
         ]
       ),
       CommandGroup(
         name: "Cluster",
         subcommands: [
-          RenderCommand.self, PlanCommand.self, UpCommand.self, StatusCommand.self,
-          VerifyCommand.self, ReportCommand.self, KubeconfigCommand.self, RebootCommand.self,
-          ResetCommand.self,
+          VerifyCommand.self, ReportCommand.self, RebootCommand.self, ResetCommand.self,
           AdoptCommand.self, VersionsCommand.self, MaintainCommand.self,
         ]
       ),
@@ -46,9 +46,13 @@ package struct KubewrightCommand: AsyncParsableCommand {
           StateCommand.self,
         ]
       ),
-      CommandGroup(name: "Binaries", subcommands: [ArtifactsCommand.self]),
-      CommandGroup(name: "AWS", subcommands: [EKSCommand.self]),
-      CommandGroup(name: "Lab", subcommands: [LabCommand.self]),
+      CommandGroup(
+        name: "Other",
+        subcommands: [
+          ArtifactsCommand.self, EKSCommand.self, LabCommand.self, CompletionCommand.self,
+          VersionCommand.self,
+        ]
+      ),
     ]
   )
 
@@ -58,7 +62,7 @@ package struct KubewrightCommand: AsyncParsableCommand {
 extension KubewrightCommand {
   /// Runs the program with the arguments of this process.
   package static func run() async {
-    let arguments = Array(CommandLine.arguments.dropFirst())
+    let arguments: [String] = ExecCommand.separating(Array(CommandLine.arguments.dropFirst()))
     if let unknown = UnknownCommand(arguments) {
       refuse(fullMessage(for: ValidationError(unknown.description)))
     }
@@ -71,7 +75,7 @@ extension KubewrightCommand {
     do {
       var command: any ParsableCommand = try await asyncParseAsRoot(arguments)
       if var waiting = command as? any AsyncParsableCommand {
-        try await waiting.run()
+        try await SpecHint.$file.withValue(SpecHint.file(of: command)) { try await waiting.run() }
       } else {
         try command.run()
       }

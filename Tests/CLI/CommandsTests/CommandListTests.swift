@@ -18,6 +18,13 @@ import Foundation
     }
   }
 
+  @Test func `the help begins with the daily commands`() {
+    let names: [String] = KubewrightCommand.helpMessage(columns: 200).split(separator: "\n")
+      .drop { !$0.hasSuffix("SUBCOMMANDS:") }.dropFirst().prefix(4)
+      .map { String($0.dropFirst(2).prefix { $0 != " " }) }
+    #expect(names == ["init", "plan", "up", "status"])
+  }
+
   @Test func `the scenario for stale directories lists every command`() throws {
     let tests = URL(filePath: #filePath).deletingLastPathComponent().appending(path: "../..")
     let list = try Data(contentsOf: tests.appending(path: "EndToEnd/Support/commands.txt"))

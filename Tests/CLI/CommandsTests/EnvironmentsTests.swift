@@ -4,6 +4,8 @@ import Spec
 import TestSupport
 import Testing
 
+@testable import Commands
+
 struct EnvironmentsTests {
   private static let example =
     "/" + #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
@@ -54,6 +56,17 @@ struct EnvironmentsTests {
   @Test func aSecondFileGetsAWarning() async throws {
     let result = try await CLIRunner()("validate", "-f", "a.yaml", "-f", "\(Self.example)/dev.yaml")
     #expect(result.code == 0 && result.errors.contains("`extends`"))
+  }
+
+  @Test(arguments: [
+    ("exec a df -h", "exec a -- df -h"),
+    ("exec a -f b --serial ls -f", "exec a -f b --serial -- ls -f"),
+    ("exec --file=b a id", "exec --file=b a -- id"), ("exec a -f b", nil), ("exec a -h", nil),
+    ("exec a b -o json -- id", nil), ("logs a b", nil),
+  ])
+  func execTakesACommandAfterOneHost(words: String, meant: String?) {
+    let found: [String] = ExecCommand.separating(words.split(separator: " ").map { String($0) })
+    #expect(found.joined(separator: " ") == meant ?? words)
   }
 
   @Test(arguments: [

@@ -68,9 +68,8 @@ struct AdoptCommand: ConsoleCommand {
       let names: String = found.settings.files.keys.sorted().joined(separator: ", ")
       await console.say("note: the spec names these copies of the hosts' files: \(names)")
     }
-    let file = spec.path == "cluster.yaml" ? "" : " -f \(spec.path)"
     await console.say(
-      "\(spec.path) describes \(name) with \(found.spec.hosts.count) hosts; `kubewright plan\(file)` shows "
+      "\(spec.path) describes \(name) with \(found.spec.hosts.count) hosts; `kubewright plan` shows "
         + "what would change"
     )
   }

@@ -8,12 +8,16 @@ struct ExecCommand: ConsoleCommand {
   static let configuration: CommandConfiguration = CommandConfiguration(
     commandName: "exec",
     abstract: "Run a command on hosts, or open a shell on one host.",
-    usage: "kubewright exec [<options>] [<host> ...] [-- <command> ...]",
+    usage: """
+      kubewright exec [<options>] <host> [<command> ...]
+      kubewright exec [<options>] [<host> ...] -- <command> ...
+      """,
     discussion: """
       The command runs as root on up to 32 hosts at once, without standard input. A command \
       that is one argument can use the syntax of the shell. exec exits with 1 unless the command \
       succeeds on every host.
 
+        kubewright exec node-1 df -h
         kubewright exec -- uptime
         kubewright exec --role worker -- 'df -h | grep /var'
         kubewright exec node-1    # a shell, as the user of the spec
@@ -24,7 +28,7 @@ struct ExecCommand: ConsoleCommand {
 
   @Argument(
     help: ArgumentHelp(
-      "Hosts of the spec (default: all); then --, and the command.",
+      "One host, or any number (default: all) and --; then the command.",
       valueName: "host"
     ),
     completion: Completions.hosts
@@ -51,8 +55,25 @@ struct ExecCommand: ConsoleCommand {
 
   /// The arguments after `--`; the parser allows only one argument list, and does not report where
   /// `--` was.
-  private var command: [String] { Array(CommandLine.arguments.drop { $0 != "--" }.dropFirst()) }
+  private var command: [String] {
+    Array(Self.separating(Array(CommandLine.arguments.dropFirst())).drop { $0 != "--" }.dropFirst())
+  }
   private var names: [String] { words.dropLast(command.count) }
+
+  /// Inserts the `--` that `exec HOST COMMAND…` omits, so that the command keeps its own options.
+  static func separating(_ arguments: [String]) -> [String] {
+    guard arguments.first == "exec", !arguments.contains("--") else { return arguments }
+    var hasHost: Bool = false
+    var isValue: Bool = false
+    for (index, word) in arguments.enumerated().dropFirst() {
+      if !isValue, !word.hasPrefix("-") {
+        if hasHost { return Array(arguments[..<index]) + ["--"] + Array(arguments[index...]) }
+        hasHost = true
+      }
+      isValue = !isValue && word.hasPrefix("-") && !word.contains("=") && word != "--serial"
+    }
+    return arguments
+  }
 
   func validate() throws {
     guard command.isEmpty, names.count != 1 || output != .text else { return }
@@ -67,6 +88,12 @@ struct ExecCommand: ConsoleCommand {
       diagnoses: false,
       onlyReads: true
     ) { session in
+      if !CommandLine.arguments.contains("--"),
+        session.cluster.hosts.contains(where: { $0.name == command.first })
+      {
+        await console.say("error: with several hosts, put the command after `--`")
+        throw ExitCode.validationFailure
+      }
       let operation: ExecOperation =
         try ExecOperation(session, names: names, groups: groups, roles: roles)
       return command.isEmpty ? try await operation.openShell() : try await run(operation, console)
@@ -83,7 +110,7 @@ struct ExecCommand: ConsoleCommand {
     } onEnd: { outcome in
       guard isText else { return }
       for line in outcome.stderr.split(separator: "\n") {
-        await console.say("\(outcome.host): \(line)")
+        await SpecHint.$file.withValue(nil) { await console.say("\(outcome.host): \(line)") }
       }
       if let error = outcome.error { await console.say("error: \(error)") }
     }

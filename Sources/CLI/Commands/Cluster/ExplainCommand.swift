@@ -55,7 +55,7 @@ struct ExplainCommand: ConsoleCommand {
         on: name,
         facts: facts.read()
       )
-      await console.out(plan: lines.joined(separator: "\n"))
+      await SpecHint.$file.withValue(nil) { await console.out(plan: lines.joined(separator: "\n")) }
     }
   }
 }

@@ -57,7 +57,7 @@ struct VerifyCommand: ConsoleCommand {
       let verdict: String = check.verdict == .pass ? "pass" : check.verdict.rawValue.uppercased()
       let advice: [String?] = [
         check.exception.map { "on purpose: \($0)" },
-        check.verdict == .fail ? "fix: \(check.fix)" : nil,
+        check.verdict == .fail ? SpecHint.completing("fix: \(check.fix)") : nil,
       ]
       let seen: [String] = all.map { "\(NameList.of($0.hosts)): \($0.seen)" }
       return "\(verdict)  \(check.id)  \(check.description)\n"
@@ -109,7 +109,7 @@ struct CheckReport {
     let rows = checks.map { check in
       let first = told[check.detail]
       if first == nil, !check.passed, check.detail.count > 80 { told[check.detail] = check.subject }
-      let seen = first.map { "the same as for \"\($0)\"" } ?? check.detail
+      let seen = first.map { "the same as for \"\($0)\"" } ?? SpecHint.completing(check.detail)
       return [check.passed ? "ok" : "FAILED", check.area, check.subject, seen]
     }
     return FittedTable.text([["RESULT", "AREA", "CHECK", "SEEN"]] + rows, columns: columns)

@@ -31,7 +31,8 @@ struct PartialCommandLine {
 
   /// The path of the spec, which some commands also take without -f.
   var spec: String {
-    file ?? values.first { $0.hasSuffix(".yaml") || $0.hasSuffix(".yml") } ?? "cluster.yaml"
+    file ?? values.first { $0.hasSuffix(".yaml") || $0.hasSuffix(".yml") }
+      ?? SpecOptions.defaultPath
   }
 
   /// Expands quotes and tildes, because shells pass words as they were typed.

@@ -2,7 +2,8 @@
 
 /// Word-wraps text.
 ///
-/// Text is not wrapped if the width is unknown (`columns` is nil).
+/// Text is not wrapped if the width is unknown (`columns` is nil). Messages and plans also get the
+/// `SpecHint`, except in the logs and diffs that they quote.
 enum LineWrapper {
   /// The commands that appear in remedies without backticks.
   private static let binaries: Set<String> = [
@@ -20,8 +21,9 @@ enum LineWrapper {
     return lines(of: text).map { (line: String) -> String in
       let depth: Int = indent(of: line)
       let breaks: Bool = depth < 4 || isReason
+      let shown: String = depth >= 4 && isReason ? line : SpecHint.completing(line)
       isReason = depth == 0 ? !line.isEmpty : depth >= 4 && isReason && !line.hasSuffix(":")
-      return breaks ? hanging(line, columns: columns) : line
+      return breaks ? hanging(shown, columns: columns) : shown
     }.joined(separator: "\n")
   }
 
@@ -29,11 +31,12 @@ enum LineWrapper {
   ///
   /// Diff lines, which are indented by eight spaces, are never wrapped.
   static func plan(_ text: String, columns: Int?) -> [String] {
-    guard let columns else { return lines(of: text) }
+    let all: [String] = lines(of: text).map { indent(of: $0) < 8 ? SpecHint.completing($0) : $0 }
+    guard let columns else { return all }
     // The planner has already wrapped long lists of steps at a greater width, so rejoin those lines
     // before wrapping them.
     var groups: [[String]] = []
-    for line in lines(of: text) {
+    for line in all {
       if indent(of: line) == 6, let last = groups.last?.last, last.hasSuffix(","),
         indent(of: last) < 8
       {

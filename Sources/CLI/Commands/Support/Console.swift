@@ -56,7 +56,11 @@ actor Console {
     let columns: Int? = Terminal.errorColumns
     let lines: [String] = LineWrapper.lines(of: text)
     let indent: Int = time.count + LineWrapper.indent(of: text) + 2
-    let first: String = LineWrapper.hanging(time + lines[0], columns: columns, indent: indent)
+    let first: String = LineWrapper.hanging(
+      SpecHint.completing(time + lines[0]),
+      columns: columns,
+      indent: indent
+    )
     let rest: [String] = lines.dropFirst().map { LineWrapper.message($0, columns: columns) }
     write(([first] + rest).joined(separator: "\n") + "\n", to: STDERR_FILENO, isGood: isGood)
     lastLogged = .now

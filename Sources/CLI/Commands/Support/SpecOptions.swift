@@ -21,7 +21,10 @@ import Foundation
 struct SpecOptions: ParsableArguments {
   @Option(
     name: [.customShort("f"), .customLong("file")],
-    help: ArgumentHelp("Read the spec from this file (default: cluster.yaml).", valueName: "file"),
+    help: ArgumentHelp(
+      "Read the spec from this file (default: $KUBEWRIGHT_SPEC, or cluster.yaml).",
+      valueName: "file"
+    ),
     completion: .file()
   )
   var files: [String] = []
@@ -53,8 +56,16 @@ struct SpecOptions: ParsableArguments {
   @Option(name: .customLong("patience"), help: .hidden)
   var formerSeconds: Int?
 
+  static let usualPath: String = "cluster.yaml"
+
+  /// The spec of a command without `-f`.
+  static var defaultPath: String {
+    let named: String = ProcessInfo.processInfo.environment["KUBEWRIGHT_SPEC"] ?? ""
+    return named.isEmpty ? usualPath : named
+  }
+
   var file: String? { files.last }
-  var path: String { file ?? "cluster.yaml" }
+  var path: String { file ?? Self.defaultPath }
 
   private var source: SpecSource { SpecSource(path: path) }
 

@@ -27,7 +27,8 @@ struct SpecSource {
       path,
       limit: .spec,
       what: "spec",
-      remedy: "create one with `kubewright init > cluster.yaml`, or name yours with -f FILE"
+      remedy: "name yours with -f FILE or KUBEWRIGHT_SPEC, or create one with "
+        + "`kubewright init > \(Shell.quote(path))`"
     )
     guard SpecFile.isEncrypted(Array(text.utf8)) else { return text }
     throw Failure(.invalidInput, "cannot read the spec \(path)", why: Self.encrypted)

@@ -25,5 +25,12 @@ struct CommandPath {
   /// Whether the command has `--yes`.
   var asks: Bool { command.helpMessage(includeHidden: false, columns: 200).contains("-y, --yes") }
 
+  /// Whether the command's `-f` names a spec to work on.
+  var readsSpec: Bool {
+    Mirror(reflecting: command.init()).children.contains {
+      $0.value is OptionGroup<SpecOptions> || $0.value is OptionGroup<SpecArguments>
+    } && command != AdoptCommand.self
+  }
+
   func adding(_ word: String) -> String { (names + [word]).joined(separator: " ") }
 }
