@@ -10,6 +10,7 @@ package import Values
 /// failure, a script stops when it next writes output, because nobody reads it.
 package struct OpenSSHTransport: Transport {
   package let host: String
+  let destination: SSHDestination
   private let connection: SSHConnection
   private let shell: RootShell
   package var minimumTimeout: MinimumTimeout { shell.minimumTimeout }
@@ -26,6 +27,7 @@ package struct OpenSSHTransport: Transport {
     askPassword: @escaping @Sendable (String) async throws -> Sensitive?
   ) {
     self.host = host
+    self.destination = destination
     connection = SSHConnection(
       host: host,
       destination: destination,

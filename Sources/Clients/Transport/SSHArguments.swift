@@ -68,15 +68,29 @@ struct SSHArguments: Sendable {
   /// ssh offers no credentials, and opens no session. The options do not reach jump hosts, whose
   /// keys are verified as usual.
   func scan(algorithms: String?) -> [String] {
-    let options: [String] =
-      [
-        "StrictHostKeyChecking=no", "HashKnownHosts=no", "PreferredAuthentications=none",
-        "ControlMaster=no", "ControlPath=none", "ClearAllForwardings=yes", "ForwardAgent=no",
-        "ForwardX11=no", "RemoteCommand=none",
-      ] + (algorithms.map { ["HostKeyAlgorithms=\($0)"] } ?? [])
-    return ["-F", configFile, "-v", "-N", "-T"] + options.flatMap { ["-o", $0] } + ownKnownHosts
-      + target
+    let choice: [String] = algorithms.map { ["-o", "HostKeyAlgorithms=\($0)"] } ?? []
+    return scan(["-o", "HashKnownHosts=no"] + choice + ownKnownHosts)
   }
+
+  /// Like `scan(algorithms:)`, but ssh writes the line only if it knows no key of the host.
+  ///
+  /// `files` are the operator's known_hosts. The line is hashed if the operator's settings say so.
+  func scan(unknownTo files: [String]) -> [String] {
+    let list: String = ([knownHostsFile] + files).map { "\"\($0)\"" }.joined(separator: " ")
+    return scan(["-o", "UserKnownHostsFile=\(list)", "-o", "CheckHostIP=no"])
+  }
+
+  private func scan(_ more: [String]) -> [String] {
+    let options: [String] = [
+      "StrictHostKeyChecking=no", "PreferredAuthentications=none", "ControlMaster=no",
+      "ControlPath=none", "ClearAllForwardings=yes", "ForwardAgent=no", "ForwardX11=no",
+      "RemoteCommand=none",
+    ]
+    return ["-F", configFile, "-v", "-N", "-T"] + options.flatMap { ["-o", $0] } + more + target
+  }
+
+  /// The arguments with which ssh prints its settings for the destination, and does not connect.
+  var settings: [String] { ["-F", configFile, "-G"] + target }
 
   private var ownKnownHosts: [String] {
     [

@@ -118,7 +118,7 @@ actor SSHConnection {
   }
 
   /// Writes the configuration of ssh to a new directory.
-  private static func prepare(_ destination: SSHDestination, host: String, limits: SSHLimits) throws
+  static func prepare(_ destination: SSHDestination, host: String, limits: SSHLimits) throws
     -> (SSHArguments, PrivateDirectory)
   {
     let directory = try PrivateDirectory()

@@ -194,11 +194,79 @@ import Values
   }
 
   /// The configuration tells ssh to accept any key.
-  @Test(arguments: [(nil, "is not known"), ("other-host", "does not match the known one")])
+  @Test(arguments: [
+    (nil, "does not know the key of 1 host"), ("other-host", "does not match the known one"),
+  ])
   func aHostKeyIsNeverTrustedBlindly(known: String?, message: String) async throws {
     let host = try await Host(1, in: kubewright.directory)
     try configure([host], known: try known.map(host.known) ?? "")
     expectRefusal(try await kubewright("init", "--ssh-config", "config", host.alias), message)
+    #expect(host.server.connections == 0)
+  }
+
+  /// Runs `init` on a terminal, where the user types `answers`.
+  private func typing(_ answers: String, _ words: String) async throws -> String {
+    let command: String = "\(CLIRunner.path) init --kubernetes v1.34.3 --ssh-config config \(words)"
+    let script: String = #"cd "$0" && printf "$1" | script -qec "$2" /dev/null"#
+    return try await Command.run("sh", "-c", script, kubewright.directory.path, answers, command)
+      .output
+  }
+
+  @Test(arguments: [true, false])
+  func unknownKeysAreShownAndRecordedOnYes(agrees: Bool) async throws {
+    var hosts: [Host] = []
+    for number in 1...3 { hosts.append(try await Host(number, in: kubewright.directory)) }
+    let before: String = String(try hosts[0].known().dropLast())
+    try configure(hosts, known: before)
+    let config: String = try kubewright.directory.text(of: "config")
+    try kubewright.directory.write(
+      "Host alias-2\nHashKnownHosts yes\nHost alias-3\nHostKeyAlias third\n" + config,
+      to: "config"
+    )
+    let screen: String = try await typing(agrees ? "y\n" : "n\n", "alias-1 alias-2 alias-3")
+    #expect(screen.ranges(of: "[y/N]").count == 1, "\(screen)")
+    let shown: [Bool] = try hosts.map {
+      screen.contains(try #require(HostKeyRule.fingerprint(ofKey: try $0.key())))
+    }
+    #expect(shown == [false, true, true], "\(screen)")
+    let known: String = try kubewright.directory.text(of: "known hosts")
+    guard agrees else {
+      #expect(known == before && hosts.allSatisfy { $0.server.connections == 0 })
+      return
+    }
+    #expect(known.hasPrefix("\(before)\n|1|") && known.split(separator: "\n").count == 3)
+    #expect(known.hasSuffix(" \(try hosts[1].key())\nthird \(try hosts[2].key())\n"))
+    #expect(try written().hosts.map { $0.ssh?.hostKey } == (try hosts.map { try $0.key() }))
+  }
+
+  @Test(arguments: [("n\n", 0), ("y\nn\n", 1), ("y\ny\n", 2)])
+  func aJumpHostIsConfirmedBeforeItsLogin(answers: String, recorded: Int) async throws {
+    let host: Host = try await Host(1, in: kubewright.directory)
+    let jump: Host = try await Host(2, in: kubewright.directory)
+    try configure([host, jump], known: "")
+    let screen: String = try await typing(answers, "-J alias-2 alias-1")
+    let lines: [String] = try [jump, host].map { "[127.0.0.1]:\($0.server.port) \(try $0.key())\n" }
+    let known: String = try kubewright.directory.text(of: "known hosts")
+    #expect(known == lines.prefix(recorded).joined(), "\(screen)")
+    #expect((jump.server.connections > 0) == (recorded > 0))
+    #expect(screen.contains("wrote cluster.yaml") == (recorded == 2), "\(screen)")
+  }
+
+  /// The previous key is in the second file, so only ssh itself notices the change.
+  @Test(arguments: ["ed25519", "ecdsa"])
+  func aChangedKeyIsNotOffered(type: String) async throws {
+    let host: Host = try await Host(1, in: kubewright.directory)
+    let path: String = kubewright.directory.path
+    try await Command.run("ssh-keygen", "-q", "-t", type, "-N", "", "-f", "\(path)/old")
+    let old: String = try kubewright.directory.text(of: "old.pub")
+    try configure([host], known: "[127.0.0.1]:\(host.server.port) \(old)")
+    let config: String = try kubewright.directory.text(of: "config")
+    try kubewright.directory.write(
+      "UserKnownHostsFile \(path)/first \"\(path)/known hosts\"\n" + config,
+      to: "config"
+    )
+    let screen: String = try await typing("", host.alias)
+    #expect(screen.contains("does not match") && !screen.contains("[y/N]"), "\(screen)")
     #expect(host.server.connections == 0)
   }
 

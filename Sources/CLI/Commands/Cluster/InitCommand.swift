@@ -5,7 +5,9 @@ import Artifacts
 import Catalog
 import Conversion
 import Operations
+import Platform
 import Spec
+import Transport
 import Values
 
 #if canImport(FoundationEssentials)
@@ -21,7 +23,7 @@ struct InitCommand: ConsoleCommand {
     discussion: """
       With hosts, this logs in to each and writes cluster.yaml; the hosts stay as they are. The \
       first three run etcd and the control plane, or the first alone if there are fewer. All are \
-      workers. SSH must know their host keys, so log in to each once before.
+      workers. If SSH does not know their host keys, this shows the keys and asks.
 
         kubewright init ubuntu@192.0.2.11 ubuntu@node-2:2222 'ubuntu@[2001:db8::13]:22'
 
@@ -63,7 +65,10 @@ struct InitCommand: ConsoleCommand {
   @Option(help: "Give the cluster this name (default: my-cluster).")
   var name: String?
 
-  @Option(name: .shortAndLong, help: "Write the spec to this file (default: cluster.yaml).")
+  @Option(
+    name: .shortAndLong,
+    help: "Write the spec to this file (default: $KUBEWRIGHT_SPEC, or cluster.yaml)."
+  )
   var file: String?
 
   @Option(name: .shortAndLong, help: ArgumentHelp("Log in with this key.", valueName: "file"))
@@ -147,7 +152,14 @@ struct InitCommand: ConsoleCommand {
   }
 
   func run(_ console: Console) async throws {
-    guard from.isEmpty else { return try await convert(console) }
+    try await SpecHint.$file.withValue(SpecHint.file(at: path)) {
+      if from.isEmpty { try await describe(console) } else { try await convert(console) }
+    }
+  }
+
+  private var path: String { file ?? SpecOptions.defaultPath }
+
+  private func describe(_ console: Console) async throws {
     guard !hosts.isEmpty else {
       let name = example ?? SpecExample.names[0]
       let advice: String =
@@ -157,7 +169,7 @@ struct InitCommand: ConsoleCommand {
     }
     // The commands that the user runs next need these options too.
     let options = [
-      file.map { "--file=\($0)" }, sshConfig.map { "--ssh-config=\($0)" },
+      sshConfig.map { "--ssh-config=\($0)" },
       (timeout ?? patience).map { "--timeout=\($0)" },
     ].compactMap(\.self)
     let spec = try SpecOptions.parse(options)
@@ -166,10 +178,12 @@ struct InitCommand: ConsoleCommand {
     let operation = InitOperation(
       name: name ?? "my-cluster",
       release: try await releaseChoice(console),
-      file: spec.path,
+      file: path,
       events: { await progress.show($0) }
     )
-    let cluster = try await operation.run(on: spec.fleet(members, SudoPasswords(of: members)))
+    let cluster = try await operation.run(on: spec.fleet(members, SudoPasswords(of: members))) {
+      try await Self.confirm($0, console)
+    }
     let rows = zip(hosts, cluster.spec.hosts).map { argument, host in
       let roles = Role.allCases.filter(host.roles.contains).map(\.rawValue)
       return [argument, host.name, host.nodeIP.description, roles.joined(separator: ", ")]
@@ -182,9 +196,32 @@ struct InitCommand: ConsoleCommand {
     )
     for note in cluster.notes { await console.say("note: \(note)") }
     await console.say(Self.ignoreNote)
-    let next = (["kubewright", "up"] + options).joined(separator: " ")
+    let next = Shell.command(["kubewright", "up"] + options)
     await console.say(
-      "wrote \(spec.path); `\(next)` shows the plan and asks before it changes anything"
+      "wrote \(path); `\(next)` shows the plan and asks before it changes anything"
+    )
+  }
+
+  /// Shows the keys, and ends the command unless the user trusts all of them.
+  private static func confirm(_ keys: [UnknownHostKey], _ console: Console) async throws {
+    let what: String =
+      "SSH does not know the \(keys.count == 1 ? "key" : "keys") of "
+      + counted(keys.count, "host")
+    let list: String = table(keys.map { [$0.host, $0.type, $0.fingerprint] })
+    let compare: String = "`ssh-keygen -lf /etc/ssh/ssh_host_TYPE_key.pub` shows a key on its host"
+    guard isatty(STDIN_FILENO) == 1 else {
+      throw Failure(
+        .unreachable,
+        what,
+        why: list.split(separator: "\n").joined(separator: "\n"),
+        remedy: "run this command on a terminal to confirm, or log in to each host with ssh first"
+      )
+    }
+    await console.say("\(what):\n\(list.indented(by: 2))\(compare).")
+    let files: String = keys.map(\.file).distinct.joined(separator: ", ")
+    try await console.require(
+      "Trust \(keys.count == 1 ? "it" : "them"), and update \(files)?",
+      false
     )
   }
 
@@ -203,14 +240,13 @@ struct InitCommand: ConsoleCommand {
     choices.tool = tool.flatMap { RancherTool(rawValue: $0) }
     choices.release = try release.map { _ in try version() }
     choices.logins = try members().compactMap(\.ssh)
-    let path = file ?? "cluster.yaml"
     let (conversion, errors) = try await ConvertOperation(from: from, to: path).run(choices)
     for line in conversion.summary + errors { await console.say(line.description) }
     await console.say(([Self.ignoreNote] + conversion.privateFiles).joined(separator: ", "))
     let written = ([path] + conversion.files.keys.sorted()).joined(separator: ", ")
     let next = errors.isEmpty ? "read it" : "correct its \(counted(errors.count, "error"))"
     await console.say(
-      "wrote \(written); \(next), then run `kubewright validate\(file.map { " -f \($0)" } ?? "")`"
+      "wrote \(written); \(next), then run `kubewright validate`"
     )
   }
 

@@ -4,7 +4,7 @@ package import Engine
 import Facts
 import Platform
 import Spec
-import Transport
+package import Transport
 import Values
 
 #if canImport(FoundationEssentials)
@@ -36,9 +36,18 @@ package struct InitOperation: Sendable {
   }
 
   /// Writes the spec for the hosts of `fleet`, and closes the connections to them.
+  ///
+  /// `confirm` gets the host keys that SSH does not know, and throws unless the user trusts them.
   /// - Throws: `Failure` or `Failures` with everything that prevents it; nothing is written then.
-  package func run(on fleet: Fleet) async throws -> NewCluster {
+  package func run(
+    on fleet: Fleet,
+    confirm: ([UnknownHostKey]) async throws -> Void
+  ) async throws -> NewCluster {
     try Self.requireFree(file)
+    try await UnknownHostKey.record(
+      for: fleet.members.compactMap { $0.transport as? OpenSSHTransport },
+      confirm: confirm
+    )
     var hosts: [NewCluster.Host]
     do {
       hosts = try await read(fleet)
@@ -79,7 +88,7 @@ package struct InitOperation: Sendable {
   }
 
   private func read(_ fleet: Fleet) async throws -> [NewCluster.Host] {
-    await events(.phase("connect and probe"))
+    await events(.connecting)
     do {
       let found = try await fleet.all { try await Self.read($0) }
       return fleet.members.compactMap { found[$0.spec.name] }
