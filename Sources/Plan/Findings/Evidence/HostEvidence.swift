@@ -15,7 +15,7 @@ package struct HostEvidence: Sendable {
     case failed
   }
 
-  package let spec: HostSpec
+  package internal(set) var spec: HostSpec
   @Boxed package var answer = Response<HostSample>.unasked
   @Boxed package var member = Response<MemberEvidence>.unasked
   /// Has a value if the host's API server is ready.
@@ -126,6 +126,8 @@ package struct NodeEvidence: Sendable {
   /// Why the API server gets no answer from the kubelet.
   package var proxyError: Failure?
   package var subnets: [CIDR] = []
+  /// The keys of its labels.
+  let labels: Set<String>
   /// The pods that wait only for the kubelet, if the kubelet is not starting any other pod either.
   package var waitingPods: [String] = []
   /// The pod network's message in the condition NetworkUnavailable.
@@ -145,6 +147,7 @@ package struct NodeEvidence: Sendable {
   /// Reads the conditions of a Node object.
   package init(_ node: JSONValue) {
     since = node.readinessChange
+    labels = Set((node["metadata"]?["labels"]?.object ?? [:]).keys)
     let creation: String? = node["metadata"]?["creationTimestamp"]?.string
     created = Int(creation.flatMap(Timestamp.init(rfc3339:))?.seconds ?? 0)
     isUninitialized = (node["spec"]?["taints"]?.array ?? []).contains {
