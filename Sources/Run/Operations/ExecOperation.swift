@@ -35,7 +35,9 @@ package struct ExecOperation: Sendable {
   /// Selects the hosts that match all given filters; an empty list matches every host.
   /// - Throws: `Failure` (`invalidInput`) for an unknown name, and if no host matches.
   package init(_ session: ClusterSession, names: [String], groups: [String], roles: [Role]) throws {
-    try session.requireHosts(names)
+    do { try session.requireHosts(names) } catch let failure as Failure {
+      throw failure.adding(remedy: "a command goes after `--`")
+    }
     let known: [String] = session.cluster.hosts.compactMap(\.sources.group).distinct
     if let unknown = groups.first(where: { !known.contains($0) }) {
       throw Failure(

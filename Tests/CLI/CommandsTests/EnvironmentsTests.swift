@@ -71,6 +71,9 @@ struct EnvironmentsTests {
 
   @Test(arguments: [
     ("dev-1", "dev-2", "--serial", 64, "after `--`"), ("uptime", "--", "true", 2, "has no host"),
+    ("dev-1", "reboot", "--file=b", 64, "before the host"),
+    ("dev-1", "reboot", "-fb.yaml", 64, "before the host"),
+    ("--role=worker", "uptime", "--", 2, "goes after `--`"),
     ("--group=db", "--", "true", 2, "choose from: control, workers"),
     ("--identity-file=none", "--", "true", 2, "--identity-file"),
   ])

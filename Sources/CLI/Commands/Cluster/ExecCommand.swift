@@ -75,7 +75,21 @@ struct ExecCommand: ConsoleCommand {
     return arguments
   }
 
+  private var isSeparated: Bool { CommandLine.arguments.contains("--") }
+
+  /// Whether the command has a spec's `-f`; if that is meant for Kubewright, the command would run
+  /// on another cluster.
+  private var mayNameSpec: Bool {
+    command.contains { $0 == "--file" || $0.hasPrefix("--file=") }
+      || command.drop { !$0.hasPrefix("-f") }.contains {
+        $0.hasSuffix(".yaml") || $0.hasSuffix(".yml")
+      }
+  }
+
   func validate() throws {
+    if !isSeparated, mayNameSpec {
+      throw ValidationError("put the spec's -f before the host, or the command after `--`")
+    }
     guard command.isEmpty, names.count != 1 || output != .text else { return }
     throw ValidationError("put the command after `--`, or name one host to open a shell")
   }
@@ -88,9 +102,7 @@ struct ExecCommand: ConsoleCommand {
       diagnoses: false,
       onlyReads: true
     ) { session in
-      if !CommandLine.arguments.contains("--"),
-        session.cluster.hosts.contains(where: { $0.name == command.first })
-      {
+      if !isSeparated, session.cluster.hosts.contains(where: { $0.name == command.first }) {
         await console.say("error: with several hosts, put the command after `--`")
         throw ExitCode.validationFailure
       }
