@@ -54,6 +54,7 @@ actor Progress {
       await console.continues("\(name): still running")
     case .hostDone: return
     case .idle:
+      await logUploads()
       steps = StepProgress()
       await console.finish()
     case .follows(let plan):
@@ -108,6 +109,7 @@ actor Progress {
       if steps.text == nil { await status("\(host): done: \(step)", steps.meter) }
     case .stepFailed(let host, let step, let message):
       steps.end(on: host)
+      await logUploads()
       await console.log("  \(host): \(step) FAILED: \(message)")
     case .waiting(let what, let detail):
       await status(wait.status(what, reason: detail, at: .now))
