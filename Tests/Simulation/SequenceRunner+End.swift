@@ -125,7 +125,7 @@ extension SequenceRunner {
         return true
       }
       return false
-    case .resetHost(let host):
+    case .resetHost(let host), .resetDepartedHost(let host):
       await world.reset(host)
       result.script.append("reset|\(host)")
     }

@@ -9,6 +9,8 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
   package enum Action: Sendable, Equatable {
     case runAgain
     case resetHost(String)
+    /// Reset a host that today's spec does not have.
+    case resetDepartedHost(String)
     /// Restore with the data of the member on this host.
     case restoreFrom(String)
     /// Restore from a different host than the one that the user named.
@@ -28,6 +30,8 @@ package struct Remedy: Sendable, Equatable, ExpressibleByStringInterpolation {
       switch self {
       case .runAgain: "run the same command again"
       case .resetHost(let host): "`kubewright reset --host \(host)`"
+      case .resetDepartedHost(let host):
+        "`kubewright reset -f OLD.yaml --host \(host)` with a spec that has it"
       case .restoreFrom(let host): "`kubewright restore --from \(host)`"
       case .nameSurvivor: "name a host whose member has survived"
       case .restoreBackup: "`kubewright restore BACKUP`"

@@ -23,6 +23,11 @@ import Testing
     #expect(shown == text.replacing("%", with: " -f 'a b'"))
   }
 
+  @Test(arguments: [("status", "a.yaml"), ("maintain", nil)])
+  func `the service does not suggest its own spec`(name: String, file: String?) throws {
+    #expect(SpecHint.file(of: try KubewrightCommand.parseAsRoot([name, "-f", "a.yaml"])) == file)
+  }
+
   @Test(arguments: [nil, 80])
   func `a diff stays as it is`(columns: Int?) {
     let diff: String = "        +run `kubewright up`"

@@ -214,7 +214,7 @@ struct InitCommand: ConsoleCommand {
         .unreachable,
         what,
         why: list.split(separator: "\n").joined(separator: "\n"),
-        remedy: "run this command on a terminal to confirm, or log in to each host with ssh first"
+        remedy: "run this command on a terminal to confirm, or add the keys with ssh or ssh-keyscan"
       )
     }
     await console.say("\(what):\n\(list.indented(by: 2))\(compare).")

@@ -13,6 +13,8 @@ enum SpecHint {
   /// A spec from the environment is repeated too, because the variable may have been set for one
   /// command or one service only.
   static func file(of command: any ParsableCommand) -> String? {
+    // The service's file may name only its own host, and `up` with that file would remove the others.
+    if command is MaintainCommand { return nil }
     let paths: [String] = Mirror(reflecting: command).children.compactMap {
       ($0.value as? OptionGroup<SpecOptions>)?.wrappedValue.path
         ?? ($0.value as? OptionGroup<SpecArguments>)?.wrappedValue.spec.path

@@ -38,8 +38,8 @@ package enum ImmutableSettingChecks {
           "has the data of a self-managed cluster, which would be deleted",
           why: "controlPlane.eks makes it a worker of Amazon EKS",
           remedy:
-            "use other hosts; or run `kubewright backup` and then `kubewright reset` with the "
-            + "previous spec"
+            "use other hosts; or run `kubewright backup -f OLD.yaml` and then "
+            + "`kubewright reset -f OLD.yaml` with the previous spec"
         )
       )
     }

@@ -65,7 +65,7 @@ struct JoinedNodeChecks {
       "its node \(old) would become \(new)",
       why: "pods cannot stay on a node that gets another name",
       remedy: "restore the host's name and controlPlane.eks.hybrid in the spec, or run `kubewright "
-        + "reset --host \(isRegistered ? host.host : old)` with the previous spec first"
+        + "reset -f OLD.yaml --host \(isRegistered ? host.host : old)` with the previous spec first"
     )
   }
 

@@ -214,7 +214,7 @@ package struct RunningCluster: Sendable, Equatable {
     let addresses = Set(cluster.hosts.map(\.nodeIP) + previous)
     return apiServers.filter { !addresses.contains($0) }.sorted().map { address in
       "an API server of the cluster runs on \(address), which is not a host of the spec: clients still "
-        + "use it, and upgrades skip it; to remove it, run `kubewright reset --host` with a spec "
+        + "use it, and upgrades skip it; to remove it, run `kubewright reset -f OLD.yaml --host NAME` with a spec "
         + "that has the host, or `systemctl stop kube-apiserver; systemctl disable kube-apiserver` there"
     }
   }
@@ -228,7 +228,7 @@ package struct RunningCluster: Sendable, Equatable {
       }
       return
         "the node \(name) is not a host of the spec: it stays in the cluster and keeps its credentials; "
-        + "to remove it, run `kubewright reset --host \(name)` with a spec that has it, or "
+        + "to remove it, run `kubewright reset -f OLD.yaml --host \(name)` with a spec that has it, or "
         + "`kubectl delete node \(name)` if the host is gone"
     }
   }

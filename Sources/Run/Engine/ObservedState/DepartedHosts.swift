@@ -55,7 +55,7 @@ struct DepartedHosts {
           leaving.departures += try state.departures(of: [spec], [host.name: probe])
         } else if hasKubelet {
           let remedy: Remedy =
-            "unless it serves a restored copy, run `systemctl stop kubelet` there and then `kubewright up`, or \(.resetHost(host.name)) with a spec that has it"
+            "unless it serves a restored copy, run `systemctl stop kubelet` there and then `kubewright up`, or \(.resetDepartedHost(host.name))"
           leaving.remaining.append(
             host.remains("its kubelet does not report to this cluster", remedy: remedy)
           )
@@ -100,7 +100,7 @@ extension KnownHost {
   func remains(_ why: String, remedy: Remedy? = nil) -> Failure {
     let usual: Remedy =
       """
-      fix SSH access and run `kubewright up`, or \(.resetHost(name)) with a spec that has it; if \
+      fix SSH access and run `kubewright up`, or \(.resetDepartedHost(name)); if \
       the machine is gone, run `kubectl delete node \(name)`
       """
     return Failure(

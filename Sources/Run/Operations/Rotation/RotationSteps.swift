@@ -170,7 +170,7 @@ struct RotationSteps: Sendable {
       why: "their hosts are not in the spec, so they get no new certificates",
       remedy: Remedy(
         """
-        put each into the spec, or remove it: run \(.resetHost(first)) with a spec that has it, or \
+        put each into the spec, or remove it: run \(.resetDepartedHost(first)), or \
         stop its kubelet and run `kubectl delete node \(first)`
         """
       )
