@@ -284,6 +284,7 @@ package struct ApplyOperation: Sendable {
         upgrade: isUpgrade ? release : nil,
         after: record.unfinishedRun
       )
+      record.lockOutEarlierBuilds(from: session.cluster)
     }
   }
 

@@ -84,7 +84,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var revocation: RevocationRecord?
   /// The hosts that have left the cluster, by name; nil if there is none.
   package internal(set) var removedHosts: [String: RemovedHost]?
-  /// The members of open groups in `removedHosts`, in the order of their removal; nil if none.
+  /// The members of open groups in `removedHosts`, in the order of their removal.
   var departedMembers: [String]?
   /// The name, SSH address and host key of each revoked host; nil if there is none.
   var revokedLogins: [String]?
