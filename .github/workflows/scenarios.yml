@@ -42,7 +42,7 @@ jobs:
     timeout-minutes: 120
     steps:
       - uses: actions/checkout@v5
-        # previous-version and previous-storage build the binaries of earlier commits.
+        # The scenarios previous-* build the binaries of earlier commits.
         with: {fetch-depth: 0}
       - uses: ./.github/actions/swift
       - uses: ./.github/actions/lab
