@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Spec
 import Values
 
 /// Lists unfinished operations before the faults, and hides faults that only reflect their pending
@@ -8,7 +9,9 @@ extension Evidence {
   static let runningRule: String = "operation-running"
 
   package var findings: [Finding] {
-    let all: [Finding] = faults
+    // The run that sets a member up has not installed its services yet.
+    let joining: Set<String?> = Set(hosts.filter { !$0.spec.hasJoined }.map(\.name))
+    let all: [Finding] = faults.filter { !activity.isRunning || !joining.contains($0.host) }
     let stop: UnfinishedOperation? = unfinished.first(where: \.stopsCluster)
     let operations: [UnfinishedOperation] =
       stop.map { [$0] } ?? unfinished.filter { $0.isReported(among: unfinished) }
