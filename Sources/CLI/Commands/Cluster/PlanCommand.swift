@@ -96,16 +96,17 @@ struct PlanCommand: AsyncParsableCommand {
       } else {
         plan = try await PlanOperation(session, rebuilding: rebuilt.hosts).run()
       }
-      var pool: OpenGroupPlan = OpenGroupPlan()
+      var openGroups: OpenGroupPlan = OpenGroupPlan()
       if !session.cluster.openGroups.isEmpty, !plan.isFirst, host.isEmpty {
         do {
-          pool = try await OpenGroupOperation(session, timeout: arguments.spec.healthLimit).plan()
+          openGroups = try await OpenGroupOperation(session, timeout: arguments.spec.healthLimit)
+            .plan()
         } catch let error
           where error is Failure || error is Failures
         {
           plan.leftovers.append("cannot list the machines of open groups: \(error)")
         }
-        plan.warnings += pool.lines + pool.notes.map(\.text)
+        plan.warnings += openGroups.lines + openGroups.notes.map(\.text)
       }
       // Leftovers fail the command only if the plan is empty, because applying changes may resolve
       // them.
@@ -121,12 +122,15 @@ struct PlanCommand: AsyncParsableCommand {
       case .text:
         await console.show(plan: PlanText.render(plan, shown, reasons: why), isResult: true)
       }
-      if plan.isEmpty, pool.changesMembers {
+      if let save {
+        await console.say("saved the plan; `kubewright up --plan \(Shell.quote(save))` applies it")
+      }
+      if plan.isEmpty, openGroups.changesMembers {
         await console.say("`kubewright up` would change only the members of open groups.")
       }
       if losses.noDestroy { try plan.requireNoLosses() }
       guard !meetsDamage else { throw ExitCode(1) }
-      return !plan.isEmpty || pool.changesMembers
+      return !plan.isEmpty || openGroups.changesMembers
     }
   }
 }

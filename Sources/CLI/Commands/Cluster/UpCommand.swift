@@ -69,10 +69,13 @@ struct UpCommand: ConsoleCommand {
   {
     // Update the members of open groups first, unless spec edits are pending, which must be
     // applied before that. With a saved plan, no new machines are admitted at all.
-    let pool: OpenGroupOperation = OpenGroupOperation(session, timeout: arguments.spec.healthLimit)
+    let openGroups: OpenGroupOperation = OpenGroupOperation(
+      session,
+      timeout: arguments.spec.healthLimit
+    )
     var early: Result<Void, Incomplete>?
-    if saved == nil, pool.isReady {
-      do { early = .success(try await changeMembers(pool, console)) } catch let error
+    if saved == nil, openGroups.isReady {
+      do { early = .success(try await changeMembers(openGroups, console)) } catch let error
         where error is Failure || error is Failures
       {
         // The plan that follows may fix this error.
@@ -94,8 +97,8 @@ struct UpCommand: ConsoleCommand {
     try early?.get()
   }
 
-  private func changeMembers(_ pool: OpenGroupOperation, _ console: Console) async throws {
-    let failed: [MachineNote] = try await pool.run { plan in
+  private func changeMembers(_ openGroups: OpenGroupOperation, _ console: Console) async throws {
+    let failed: [MachineNote] = try await openGroups.run { plan in
       guard !losses.noDestroy || plan.removals.isEmpty else {
         let reason: String = "--no-destroy leaves the members of open groups as they are"
         await console.say("error: \(reason)")

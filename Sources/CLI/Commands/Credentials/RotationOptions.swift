@@ -50,6 +50,7 @@ struct RotationOptions: ParsableArguments {
     guard let result else { return }
     let manualSteps: String = result.plan.manualSteps
     if !manualSteps.isEmpty { await console.out(plan: manualSteps) }
+    for notice in result.plan.userDataNotice { await console.say(notice) }
     try await result.outcome.report(.text, console, achieved: "has replaced the credentials")
     await console.say(success(result.secrets))
   }

@@ -24,7 +24,7 @@ struct PassphraseOptions: ParsableArguments {
 
   /// Returns a new passphrase, which the user types twice.
   func new() throws -> Sensitive {
-    let passphrase = try read("new passphrase: ")
+    let passphrase = try read("new passphrase (\(Self.shortest) or more characters): ")
     guard passphrase.revealText().count >= Self.shortest else {
       throw Failure(.invalidInput, "the passphrase has fewer than \(Self.shortest) characters")
     }

@@ -285,7 +285,11 @@ package struct RotationPlan: Sendable {
       case .revocation: revocation?.meaning ?? []
       }
     if case .certificates = rotation { return own }
-    let replacesCA: Bool = revocation != nil || rotation == .authority(.cluster)
-    return own + (replacesCA ? cluster.userDataNotice : []) + single
+    return own + userDataNotice + single
+  }
+
+  /// The reminder to render user data again, if the rotation replaces its CA.
+  package var userDataNotice: [String] {
+    revocation != nil || rotation == .authority(.cluster) ? cluster.userDataNotice : []
   }
 }

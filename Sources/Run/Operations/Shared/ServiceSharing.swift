@@ -48,8 +48,8 @@ extension ClusterSession {
   func sharingWarnings() throws -> [String] {
     guard try awaitsSharing else { return [] }
     return [
-      "maintenance.service waits for shared state: `kubewright up` asks for a passphrase, and "
-        + "shares the state at its end"
+      "maintenance.service needs shared state: `kubewright up` shares the state at its end, "
+        + "encrypted with your passphrase"
     ]
   }
 }
