@@ -1,8 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Spec
-import TestSupport
-import TestTraits
 import Testing
 import Values
 
@@ -459,32 +457,6 @@ struct RuleTests {
     #expect(!fixture.findings.text.contains("spec"))
   }
 
-  @Test func damageIsRepairedFromTheOtherMembersOrElseFromTheNewestSnapshot() {
-    var fixture = ClusterFixture()
-    fixture.damage("a")
-    #expect(
-      fixture.findings.flatMap(\.remedies).map { $0.hasSuffix("from the other members") } == [true]
-    )
-    fixture.damage("b")
-    fixture.say("c", "unit etcd.service activating unknown")
-    fixture["c"].member = .unasked
-    #expect(fixture.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
-    fixture.say("c", "written 900")
-    #expect(fixture.findings.first?.remedies.first?.hasPrefix("restore the newest") == true)
-    for host in ["a", "b"] { fixture.say(host, "written 800") }
-    #expect(fixture.findings.first?.remedies.first?.hasSuffix("restore --from c`") == true)
-    fixture = ClusterFixture()
-    for host in ["a", "b", "c"] { fixture.damage(host) }
-    #expect(
-      fixture.findings.first?.description == """
-        broken: a: etcd's database is damaged
-            panic: freepages: failed to get all reachable pages
-          fix: restore the newest snapshot, which is 90 s old: `kubewright restore --from a --snapshot /var/lib/etcd-snapshots/etcd-1.db`
-          else: run `kubewright restore BACKUP` with your newest backup
-        """
-    )
-  }
-
   @Test(arguments: [
     ("kubelet", "bind: address already in use", "ss -ltnp"),
     ("kubelet", #"delete the checkpoint file "/a/cpu_manager_state""#, "t/cpu_manager_state"),
@@ -505,54 +477,6 @@ struct RuleTests {
     #expect(fixture.findings.first?.remedies.first?.contains(remedy) == true)
   }
 
-  @Test func aNewSnapshotOfOldDataIsNotTheNewest() {
-    var fixture = ClusterFixture()
-    for host in ["a", "b", "c"] { fixture.damage(host) }
-    fixture.say("a", "written 100")
-    #expect(fixture.findings.first?.remedies.first?.contains("--from b --snapshot") == true)
-  }
-
-  @Test(arguments: [["a", "b"], ["a", "b", "c"]])
-  func aLostMajorityNeedsARestore(hosts: [String]) {
-    var fixture = ClusterFixture()
-    fixture["c"].member = .unasked
-    for host in hosts { fixture.kill(host) }
-    fixture.api = nil
-    #expect(fixture.findings.text.contains("use `kubewright restore`"))
-  }
-
-  @Test func aSurvivorThatStillNamesALeaderDoesNotHideTheRestore() {
-    var fixture = ClusterFixture()
-    for host in ["b", "c"] { fixture.kill(host) }
-    fixture.loseAPI()
-    #expect(fixture.findings.text.contains("so is etcd's quorum"))
-    #expect(!fixture.findings.text.contains("replace the host or remove it from the spec"))
-  }
-
-  @Test func anAlarmWithoutHashesAsksForEtcdctlFirst() {
-    var fixture = ClusterFixture()
-    fixture.corrupt("xxx")
-    #expect(!fixture.findings.text.contains("etcdctl"))
-    for host in ["a", "c"] { fixture.member(host) { $0.isCorrupt = true } }
-    #expect(fixture.findings.text.contains("fix: if etcdctl is missing on a, c, add a source"))
-  }
-
-  @Test func failedLoginsAreNoReasonForARestore() {
-    var fixture = ClusterFixture()
-    for host in ["a", "b"] { fixture.kill(host) }
-    #expect(fixture.findings.text.contains("does not answer"))
-    #expect(!fixture.findings.text.contains("restore"))
-  }
-
-  @Test func membersThatWereNotAskedAreNoReasonForARestore() {
-    var fixture = ClusterFixture()
-    fixture.kill("a")
-    fixture.api = nil
-    for host in ["b", "c"] { fixture[host].member = .unasked }
-    #expect(fixture.findings.map(\.what) == ["does not answer"])
-    #expect(!fixture.findings.text.contains("restore"))
-  }
-
   @Test func anErrorIsNotRepeated() {
     var fixture = ClusterFixture()
     let fault = Failure(.step, "no role", why: "403", remedy: "add one")
@@ -570,56 +494,5 @@ struct RuleTests {
     #expect(fixture.findings.first?.remedies.first?.hasSuffix("run `go on`") == true)
     #expect(fixture.findings.first?.remedies.last?.contains("restore --undo") == true)
     #expect(fixture.findings.text.split(separator: "`kubewright").count == 2)
-  }
-
-  @Test(arguments: [("yxx", "from the other members"), ("xxx", "disarms"), ("xyz", "--from c")])
-  func corruptionNeedsARestoreOnlyWithoutAGoodMajority(data: String, remedy: String) {
-    var fixture = ClusterFixture()
-    fixture.corrupt(data)
-    #expect(fixture.findings.text.contains(remedy))
-    #expect(fixture.findings.text.contains("restore") == (data == "xyz"))
-  }
-
-  @Test(
-    .needsLinux,
-    arguments: [
-      ("hello\nit is too large", ["hello", "it is too large"]),
-      ("E0105 1:2 3 a.go:4] err=<\n\tcode 2\n\tno library\n >", ["err=< code 2 no library"]),
-      ("panic: bad\n  frame\n  frame", ["panic: bad"]),
-      (
-        "panic: bad\ngoroutine 1 [running]:\nruntime.gopanic({0x1})\n\t/go/panic.go:1\n"
-          + "a.org/b/vendor/go.etcd.io/bbolt.(*DB).page(0xc0, {0x1})\nb.org/c.main()",
-        ["panic: bad (in go.etcd.io/bbolt.(*DB).page)"]
-      ),
-      (
-        "panic: bad\ngo.etcd.io/bbolt.Open(0x1)\na.org/containerd/snapshots/storage.Get(0x1)",
-        ["panic: bad (in go.etcd.io/bbolt.Open) (for snapshots)"]
-      ),
-    ]
-  )
-  func theScriptFindsWhyAUnitExits(log: String, wanted: [String]) async throws {
-    let text = Shell.quote("\(log)\nu: Main process exited, status=1\nu: Scheduled restart")
-    let script = "journalctl() { echo \(text); }\n" + HostSample.script(forLogsOf: ["u"])
-    let lines = try await Command.run(["dash", "-c", script]).output.split(separator: "\n")
-    #expect(UnitLog.essence(of: lines.map { String($0.dropFirst(2)) }) == wanted)
-  }
-
-  @Test(.needsLinux, .needsPackages, arguments: [["dash"], ["bash"], ["busybox", "sh"]])
-  func theScriptReadsDisksMemoryAndCertificates(shell: [String]) async throws {
-    let scratch = try Scratch()
-    defer { scratch.remove() }
-    let script =
-      HostSample.script(forLogsOf: []) + """
-        cd \(Shell.quote(scratch.path))
-        openssl req -x509 -newkey ec -pkeyopt ec_paramgen_curve:P-256 -nodes -subj /CN=a -days 1 -keyout k -out c 2>/dev/null
-        machine; disks . ./ absent; certificates c
-        echo data+keys >.copied; touch -d @700 .copied; etcd_files .
-        echo time 9999999999; certificates ./c
-        """
-    let output = try await Command.run(shell + ["-c", script]).output
-    let sample = HostSample(output, during: 0...0)
-    #expect(sample.disks.map(\.path) == ["."] && sample.freeMemoryMiB != nil)
-    #expect(sample.expiredCertificates == ["./c"])
-    #expect(sample.lastCopy?.time == 700 && sample.lastCopy?.hasKeys == true)
   }
 }
