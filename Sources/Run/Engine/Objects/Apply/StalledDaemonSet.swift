@@ -7,7 +7,8 @@ import Values
 ///
 /// The DaemonSet controller counts that node's pod as unavailable, and so replaces no other pod.
 struct StalledDaemonSet {
-  private var most: Int = 0
+  /// The nodes that have had a pod, and so get a replacement for it.
+  private var nodes: Set<String> = []
   private var last: [NodePod] = []
 
   /// Evicts one old pod if the others are ready and stable; returns whether all are new and ready.
@@ -18,9 +19,12 @@ struct StalledDaemonSet {
   {
     let all: [NodePod] = pods.map(\.pod)
     defer { last = all }
-    most = max(most, Set(all.map(\.node)).count)
-    guard all == last, all.count >= most, all.allSatisfy({ $0.isReady && !$0.isLeaving }) else {
-      return false
+    // The controller creates a replacement as soon as the previous pod has ended, so the list may
+    // have both. The replacement has no node until it is scheduled.
+    nodes.formUnion(all.map(\.node).filter { !$0.isEmpty })
+    guard all == last, all.allSatisfy({ $0.isReady && !$0.isLeaving }) else { return false }
+    for name in nodes.subtracting(all.map(\.node)) {
+      guard try await api.node(name) == nil else { return false }
     }
     guard let old = pods.first(where: { !$0.isNew })?.pod else { return true }
     _ = try await api.evict(old)
