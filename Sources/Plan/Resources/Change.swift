@@ -69,6 +69,23 @@ package struct Change: Sendable, Equatable, Encodable {
   }
 }
 
+extension [Change] {
+  /// Returns the changes of a host, followed by the restarts that `Unit.restartsWith` requires.
+  package func addingRestarts(of resources: [Resource]) -> [Change] {
+    var changes: [Change] = self
+    for case .unit(let unit) in resources {
+      guard let other = unit.restartsWith,
+        contains(where: { $0.id == other && $0.action == .restart }),
+        !contains(where: { $0.id == unit.id && [.create, .start, .restart].contains($0.action) })
+      else { continue }
+      // A restart also enables the unit, so it replaces any other change.
+      changes.removeAll { $0.id == unit.id }
+      changes.append(unit.change(.restart, "with \(other.name)"))
+    }
+    return changes
+  }
+}
+
 /// Files that a service has written for its previous settings, and recreates if they are missing.
 package struct StaleState: Sendable, Equatable {
   let unit: String

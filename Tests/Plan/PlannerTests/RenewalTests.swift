@@ -68,6 +68,18 @@ struct RenewalTests {
     #expect(try kinds(Planner.plan(observedState(), for: .up)).contains("awaitCommand"))
   }
 
+  @Test func `a restart for new certificates includes the units that restart with it`() {
+    var client = Unit(name: "client.service", reason: "")
+    client.restartsWith = ResourceID(kind: "unit", name: "kubelet.service")
+    let wanted = resources("2") + [.unit(client)]
+    let active = Observation(exists: true, attributes: ["active": "active"])
+    let observed = Dictionary(uniqueKeysWithValues: wanted.map { ($0.id, active) })
+    let host = HostState("a", wanted.map { StagedResource(.workers, $0) }, observed, [])
+    let expected = ["kubelet.service", "client.service"]
+    #expect(host.changes.suffix(2).map(\.id.name) == expected)
+    #expect(Renewal.renewing(host).changes.map(\.id.name) == ["/etc/cert"] + expected)
+  }
+
   @Test(arguments: [(0, 0), (-200, 0), (-400, 1), (400, 1)])
   func `of the host checks, only a wrong clock counts`(skew: Int, count: Int) throws {
     #expect(

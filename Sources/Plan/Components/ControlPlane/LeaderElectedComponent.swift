@@ -46,6 +46,7 @@ struct LeaderElectedComponent: Sendable {
       reason: "The \(noun) runs, now and after a reboot."
     )
     unit.awaiting = awaiting
+    unit.restartsWith = Self.server
     return
       ([binary] + credentials.files + files + [file] + AdoptionLeftovers.pod(of: name, context) + [
         .unit(unit)
@@ -54,8 +55,20 @@ struct LeaderElectedComponent: Sendable {
   }
 
   func renewable(_ context: HostContext) throws -> [StagedResource] {
-    try credentials(context).renewable(for: component.rawValue, in: .controlPlane)
+    let credentials: Credentials = try credentials(context)
+    var unit: Unit = credentials.unit("\(component.rawValue).service")
+    unit.restartsWith = Self.server
+    return (credentials.files + [.unit(unit)]).staged(.controlPlane)
   }
+
+  /// The API server, whose restart also restarts the component.
+  ///
+  /// A component that outlives its API server reconnects with a delay, which grows with each
+  /// restart, up to two minutes. Meanwhile it acts on its outdated cache: the controller manager
+  /// sees no heartbeats, and marks healthy nodes and their pods as not ready.
+  ///
+  /// Source: the backoff in reflector.go of client-go; kubernetes/kubernetes#138698.
+  private static let server = ResourceID(kind: Unit.kind, name: "\(APIServer.name).service")
 
   private func credentials(_ context: HostContext) throws -> Credentials {
     try context.access(

@@ -50,6 +50,7 @@ package enum Renewal {
       default: continue
       }
     }
+    renewed.changes = renewed.changes.addingRestarts(of: renewed.desired.map(\.resource))
     return renewed
   }
 

@@ -21,6 +21,8 @@ package struct Unit: Sendable, Equatable {
   /// The files that the service reloads automatically, such as certificates that it reads at each
   /// handshake; changes need no action.
   package var follows: [ResourceID]
+  /// Another unit of the same stage; this unit restarts after each restart of that unit.
+  package var restartsWith: ResourceID?
   /// Whether changes reload the unit instead of restarting it, as for oneshot units that stay
   /// active.
   package var reloads: Bool

@@ -38,6 +38,7 @@ extension HostScript {
       context.changed.insert(change.id)
       changes.append(change)
     }
+    changes = changes.addingRestarts(of: desired)
     // Removals go first, because a file that must not exist may be a script that would undo the
     // other changes. Static pods are the exception: each stops right before the service that
     // replaces it starts.
@@ -67,7 +68,7 @@ extension HostScript {
       $0.body.change(.remove, "no longer needed")
     }
     return removals
-      + new.compactMap { resource in
+      + new.compactMap { resource -> Change? in
         switch (previous[resource.id], resource) {
         case (_, .binary(let binary)) where binary.isKept: return nil
         case (nil, _): return resource.body.change(.create, "new")
@@ -85,7 +86,7 @@ extension HostScript {
           guard before[resource.id] != after[resource.id] else { return nil }
           return resource.body.change(.update, "another release")
         }
-      }
+      }.addingRestarts(of: new)
   }
 
   /// Returns a predicate for the container images that stay although they are not in `desired`.
