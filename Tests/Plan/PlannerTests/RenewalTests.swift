@@ -68,16 +68,19 @@ struct RenewalTests {
     #expect(try kinds(Planner.plan(observedState(), for: .up)).contains("awaitCommand"))
   }
 
-  @Test func `a restart for new certificates includes the units that restart with it`() {
+  @Test(arguments: ["active", "inactive"])
+  func `a restart for new certificates includes the running units that restart with it`(
+    state: String
+  ) {
     var client = Unit(name: "client.service", reason: "")
     client.restartsWith = ResourceID(kind: "unit", name: "kubelet.service")
     let wanted = resources("2") + [.unit(client)]
     let active = Observation(exists: true, attributes: ["active": "active"])
-    let observed = Dictionary(uniqueKeysWithValues: wanted.map { ($0.id, active) })
+    var observed = Dictionary(uniqueKeysWithValues: wanted.map { ($0.id, active) })
+    observed[client.id] = Observation(exists: true, attributes: ["active": state])
     let host = HostState("a", wanted.map { StagedResource(.workers, $0) }, observed, [])
-    let expected = ["kubelet.service", "client.service"]
-    #expect(host.changes.suffix(2).map(\.id.name) == expected)
-    #expect(Renewal.renewing(host).changes.map(\.id.name) == ["/etc/cert"] + expected)
+    let expected = ["/etc/cert", "kubelet.service"] + (state == "active" ? [client.name] : [])
+    #expect(Renewal.renewing(host).changes.map(\.id.name) == expected)
   }
 
   @Test(arguments: [(0, 0), (-200, 0), (-400, 1), (400, 1)])

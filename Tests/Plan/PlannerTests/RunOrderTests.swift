@@ -78,6 +78,26 @@ import Foundation
     #expect(last?.hosts == ["cp"])
   }
 
+  @Test(arguments: [true, false])
+  func controllersRestartForBuiltInRolesAndLeadAgain(lacksRoles: Bool) throws {
+    let server = Resources.Unit(name: "kube-apiserver.service", reason: "")
+    var manager = Resources.Unit(name: "kube-controller-manager.service", reason: "")
+    manager.restartsWith = server.id
+    let host = HostState(
+      host: "cp",
+      desired: [server, manager].map { StagedResource(.controlPlane, .unit($0)) },
+      observed: [:],
+      changes: [Self.change(Resources.Unit.kind, server.name, .update)]
+    )
+    var observedState = observedState([])
+    observedState.hosts = [lacksRoles ? host.restoringBuiltInRoles() : host]
+    let plan = try Planner.plan(observedState, for: .up)
+    let restarted = plan.stages.flatMap(\.hosts).flatMap(\.changes).filter { $0.action == .restart }
+    #expect(restarted.map(\.id) == (lacksRoles ? [server.id, manager.id] : []))
+    let last: Step? = plan.steps.last { $0.stage == .controlPlane }
+    #expect(last?.action == .wait(lacksRoles ? .controllersRun : .newCertificate))
+  }
+
   @Test(arguments: [true, false]) func kubeconfigsMayEndWithAControlPlane(hasEndpoint: Bool) {
     var observedState = observedState([
       Self.change(Resources.Unit.kind, "kube-apiserver.service", .remove)

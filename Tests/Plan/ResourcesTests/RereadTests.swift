@@ -65,6 +65,27 @@ import Testing
     #expect(try await sandbox.changes(for: Self.desired()) == [])
   }
 
+  @Test func `a unit restarts with another, also if the run ends between the two`() async throws {
+    func desired(start: String) -> [Resource] {
+      let own = File(path: "/etc/own", text: "", reason: "")
+      var unit = Unit(name: "b.service", dependsOn: [own.id], reason: "")
+      unit.restartsWith = ResourceID(kind: "unit", name: "a.service")
+      return Self.desired(start: start) + [.file(own), .unit(unit)]
+    }
+    let sandbox = try await Sandbox()
+    try await sandbox.converge(desired(start: "1\n"))
+    let wanted = desired(start: "2\n")
+    let changes = try await sandbox.changes(for: wanted)
+    #expect(changes.map(\.id.name) == ["/etc/start", "a.service", "b.service"])
+    let script = try sandbox.script(for: wanted, changes)
+    let cut = try await sandbox.run(script.replacing("step_3() {", with: "step_3() { exit 9"))
+    #expect(cut.exitCode == 9)
+    #expect(try await sandbox.changes(for: wanted).map(\.id.name) == ["b.service"])
+    try await sandbox.converge(wanted)
+    #expect(sandbox.unitCalls().last { $0.hasSuffix("b.service") } == "restart b.service")
+    #expect(try await sandbox.changes(for: wanted) == [])
+  }
+
   /// Two files, of which the unit follows the second by itself; or reads it at its start.
   private static func certificate(_ text: String, isFollowed: Bool = true) -> [Resource] {
     let read = File(path: "/etc/start", text: "1\n", reason: "")

@@ -2,6 +2,8 @@
 
 import ClusterAPI
 import PKI
+import Spec
+import Synchronization
 import TestSupport
 import Testing
 import Transport
@@ -60,6 +62,44 @@ extension ApplierTests {
         }
         #expect(restarts.count == (isServed ? 0 : 1))
       }
+    }
+  }
+
+  /// Each character is an answer: the time of the lease's renewal, no lease (`-`) or an error (`?`).
+  @Test(
+    "a run waits for a leading controller manager, for 30 s at most",
+    arguments: [("ab", 2), ("aaab", 4), ("a?ab", 4), ("-", 1), ("a", 31)]
+  )
+  func leadingControllers(answers: String, requests: Int) async throws {
+    try await with { state in
+      let count = Mutex(0)
+      let admin = Credential(certificate: "", key: Sensitive(""))
+      let run = applier(
+        [ScriptedTransport(host: "a")],
+        resources: [],
+        state: state,
+        pki: PKIBundle(authorities: [.cluster: admin], leaves: [.admin: admin]),
+        roles: [.controlPlane],
+        servers: { _, _, _ in
+          { _, path, _ in
+            guard path.hasSuffix("/leases/kube-controller-manager") else {
+              return SecureClient.Reply(status: 200, body: Array("{}".utf8))
+            }
+            let index = count.withLock { count in
+              defer { count += 1 }
+              return min(count, answers.count - 1)
+            }
+            let answer = String(Array(answers)[index])
+            let lease: JSONValue = ["spec": ["holderIdentity": "a", "renewTime": .string(answer)]]
+            guard let status = ["-": 404, "?": 500][answer] else {
+              return SecureClient.Reply(status: 200, body: Array(lease.json.utf8))
+            }
+            return SecureClient.Reply(status: status, body: [])
+          }
+        }
+      )
+      try await Time.$source.withValue(JumpingTime()) { try await run.wait(.controllersRun, []) }
+      #expect(count.withLock { $0 } == requests)
     }
   }
 

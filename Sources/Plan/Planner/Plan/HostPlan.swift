@@ -37,6 +37,7 @@ package struct HostPlan: Sendable, Equatable, Encodable {
   var proxyAction: Change.Action? { action(of: KubeProxy.name) }
   var removesAPIServer: Bool { action(of: APIServer.name) == .remove }
   var restartsAPIServer: Bool { action(of: APIServer.name) == .restart }
+  var restartsControllers: Bool { action(of: "kube-controller-manager") == .restart }
   var startsKubelet: Bool { action(of: Kubelet.name) == .start }
   var removesKubelet: Bool { action(of: Kubelet.name) == .remove }
   package var restartsKubelet: Bool { action(of: Kubelet.name) == .restart }

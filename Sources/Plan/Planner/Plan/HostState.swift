@@ -71,6 +71,7 @@ extension HostState {
       state.changes.removeAll { $0.id == id }
       state.changes.append(Change(id: id, action: .restart, summary: summary, reason: reason))
     }
+    state.changes = state.changes.addingRestarts(of: desired.map(\.resource))
     return state
   }
 

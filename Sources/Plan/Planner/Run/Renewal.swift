@@ -50,7 +50,10 @@ package enum Renewal {
       default: continue
       }
     }
-    renewed.changes = renewed.changes.addingRestarts(of: renewed.desired.map(\.resource))
+    let active: [Resource] = renewed.desired.map(\.resource).filter {
+      host.observed[$0.id]?.attributes["active"] == "active"
+    }
+    renewed.changes = renewed.changes.addingRestarts(of: active)
     return renewed
   }
 

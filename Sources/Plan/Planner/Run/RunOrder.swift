@@ -155,6 +155,7 @@ struct RunOrder {
     if stage == .etcd { observedState.etcd?.lastSteps }
     if stage == .controlPlane {
       on(targets.hosts(planned.hosts, of: stage), .wait(.newCertificate))
+      if planned.hosts.contains(where: \.restartsControllers) { Step.Action.wait(.controllersRun) }
     }
     // If the member that has left was the leader, API servers are not ready until the election ends.
     if planned.hosts.contains(where: { $0.action(of: "etcd") == .remove }) { targets.awaitServers }

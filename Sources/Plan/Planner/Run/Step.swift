@@ -86,6 +86,7 @@ package struct Step: Sendable, Equatable {
     case apiReady = "the API server is ready"
     /// An API server that does not reload its certificate is restarted.
     case newCertificate = "it serves its current certificate"
+    case controllersRun = "a controller manager is the leader"
     case endpointWorks = "nodes reach the API at the endpoint"
     case nodesFollow = "all nodes are connected"
     case registered = "the node is registered"

@@ -68,16 +68,17 @@ extension ApplyRequest {
     }
     return desired.compactMap { resource in
       guard case .unit(let unit) = resource else { return nil }
-      let restarts = unit.restartsFor.contains(where: changed.contains)
+      let isRestarted = changes.contains { $0.id == unit.id && $0.action == .restart }
+      let restarts =
+        unit.restartsFor.contains(where: changed.contains)
+        || isRestarted && unit.restartsWith.map(changed.contains) == true
       var configHash = unit.renewedConfigHash ?? UnitConfigHash(nil)
       guard restarts || configHash.start != nil && unit.follows.contains(where: changed.contains)
       else { return nil }
       // `up` also renews certificates. Mark such restarts as pending too, so that a renewal run by
       // a timer can finish them if `up` is interrupted.
       let isRenewed =
-        unit.renewedConfigHash != nil
-        || !renewed.isDisjoint(with: unit.dependsOn)
-          && changes.contains { $0.id == unit.id && $0.action == .restart }
+        unit.renewedConfigHash != nil || isRestarted && !renewed.isDisjoint(with: unit.dependsOn)
       configHash.isPending = configHash.isPending || restarts
       return (unit.id, isRenewed ? configHash.text : nil)
     }

@@ -376,6 +376,7 @@ package struct Applier: Sendable {
     case .etcdHealthy: try await health.pass(.etcd, hosts: hosts)
     case .apiReady: try await health.pass(.controlPlane, hosts: hosts)
     case .newCertificate: try await servers.confirmCertificates(of: hosts)
+    case .controllersRun: try await servers.awaitControllers()
     case .endpointWorks:
       try await EndpointCheck(cluster: observedState.working, fleet: fleet).wait(
         healthCheck,

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import ClusterAPI
 import Components
 import PKI
@@ -39,6 +40,31 @@ struct ServerHealth {
         try await health.pass(.controlPlane, hosts: [host])
         break
       }
+    }
+  }
+
+  /// Waits until a controller manager renews the leader's lease.
+  ///
+  /// A restarted controller manager first waits for the previous lease to expire. If the next
+  /// restart came sooner, no controller would run during a whole rotation.
+  ///
+  /// The run continues after the time limit, because the spec can lengthen or disable the lease.
+  func awaitControllers() async throws {
+    func renewal() async throws -> String? {
+      try await unlessDown {
+        try await healthCheck.clients.withAnyAPI {
+          try await $0.leaderRenewal(of: KubernetesComponent.controllerManager.rawValue)
+        }
+      } ?? nil
+    }
+    guard let first = try await renewal() else { return }
+    let poll = Poll(
+      until: Step.Condition.controllersRun.rawValue,
+      timeout: min(healthCheck.timeout, .seconds(30)),
+      healthCheck.events
+    )
+    while try await poll.again("the previous leader's lease has not expired") {
+      if let next = try await renewal(), next != first { return }
     }
   }
 
