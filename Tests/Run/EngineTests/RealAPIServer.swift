@@ -34,10 +34,13 @@ enum RealAPIServer {
       --service-cluster-ip-range 10.96.0.0/24 --advertise-address 192.0.2.1 \\
       --endpoint-reconciler-type none --allow-privileged ${insecure:+$insecure=0} >api.log 2>&1 &
     processes="$processes $!"
-    until curl -sfk --noproxy '*' -o /dev/null -H 'Authorization: Bearer secret' \\
-      https://127.0.0.1:$1/api/v1/namespaces/kube-public; do
-      kill -0 $! || { tail -n 5 api.log; exit 1; }
-      sleep 0.5
+    # Kubernetes 1.20 creates `default` after the other namespaces.
+    for namespace in kube-public default; do
+      until curl -sfk --noproxy '*' -o /dev/null -H 'Authorization: Bearer secret' \\
+        https://127.0.0.1:$1/api/v1/namespaces/$namespace; do
+        kill -0 $! || { tail -n 5 api.log; exit 1; }
+        sleep 0.5
+      done
     done
     echo $1 >&2
     wait
