@@ -123,7 +123,7 @@ import Foundation
   }
 
   @Test func `a deadline cancels what takes longer`() async throws {
-    #expect(try await withDeadline(.zero) { try await Task.sleep(for: .seconds(600)) } == nil)
+    #expect(try await withDeadline(.zero) { try await waitForCancellation() } == nil)
     #expect(try await withDeadline(.seconds(600)) { 1 } == 1)
   }
 }

@@ -50,7 +50,7 @@ import Values
   @Test func aScriptThatTakesTooLongNamesTheOption() async throws {
     let transport = LocalTransport(host: "h1") { _ in nil }
     let failure = await #expect(throws: Failure.self) {
-      try await transport.run(script: "sleep 30", deadline: .seconds(1)) { _ in }
+      try await transport.run(script: "sleep 300", deadline: .seconds(1)) { _ in }
     }
     #expect(failure?.what == "the script did not finish within 1 s")
     #expect(failure?.remedy?.contains("--timeout 60") == true)

@@ -30,8 +30,7 @@ struct FastUploadTests {
       transport.uploading = { progress in
         try await Time.sleep(for: .seconds(1))
         await progress(name == slow ? 10 << 20 : 90 << 20)
-        // Cancellation ends this at once.
-        if name == slow { try await Task.sleep(for: .seconds(60)) }
+        if name == slow { try await waitForCancellation() }
         // A slow disk is not a slow link.
         try await Time.sleep(for: .seconds(30))
         await progress(100 << 20)

@@ -2,6 +2,7 @@
 
 import Engine
 import Spec
+import TestSupport
 import Testing
 import Values
 
@@ -50,7 +51,7 @@ private struct FastTime: TimeSource {
     let (first, second) = try await Time.$source.withValue(FastTime()) {
       try await slow.watching {
         let first = try await fleet(hosts).each {
-          if $0.spec.name == "hung" { try await Task.sleep(for: .seconds(60)) }
+          if $0.spec.name == "hung" { try await waitForCancellation() }
         }
         return (first, try await fleet(["hung", "unwatched"]).each { _ in })
       }
@@ -89,7 +90,7 @@ private struct FastTime: TimeSource {
   @Test func cancellationEndsTheRun() async throws {
     let fleet = fleet(names, width: 2)
     let task = Task {
-      try await fleet.all { _ in try await Task.sleep(for: .seconds(3600)) }
+      try await fleet.all { _ in try await waitForCancellation() }
     }
     task.cancel()
     await #expect(throws: CancellationError.self) { try await task.value }

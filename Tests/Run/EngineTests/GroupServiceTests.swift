@@ -17,7 +17,8 @@ struct GroupServiceTests {
     let now: Duration = .zero
 
     func sleep(for duration: Duration) async throws {
-      try await Task.sleep(for: duration > .seconds(2) ? .seconds(60) : .zero)
+      if duration > .seconds(2) { try await waitForCancellation() }
+      try await Task.sleep(for: .zero)
     }
   }
 
