@@ -85,6 +85,7 @@ import Values
     #expect(topology.machines[0].kind.rootFileSystem.key.hasPrefix(key))
     #expect(script.contains("qemu-system-x86_64 -machine q35 -accel tcg "))
     #expect(script.contains(memory))
+    #expect(script.contains(" -smp 2 "))
     #expect(script.contains("cgroup_disable=pids") == lacksPids)
   }
 

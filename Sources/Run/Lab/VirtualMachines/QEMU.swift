@@ -33,6 +33,8 @@ struct QEMU: Sendable, Equatable {
   var initialRAMDisk: String = "lower/boot/initrd.img"
   /// The options of each disk, starting with /dev/vda.
   var drives: [String] = ["file=disk", "file=swap"]
+  /// For a guest that is mostly idle, a second one costs more than it gains on a small machine.
+  var emulatedProcessors: Int = 1
 
   /// Under software emulation on a busy machine, a login takes several seconds, and uses
   /// processor time that the boot needs.
@@ -47,8 +49,7 @@ struct QEMU: Sendable, Equatable {
       kernel += ["mitigations=off", "no_timer_check", "tsc=reliable"]
     }
     var words = board.words(accelerator, memory: memory, kernel: kernel + kernelArguments)
-    // Emulation of a second processor costs more than it gains on a small machine.
-    words += ["-smp", accelerator == .kvm ? "2" : "1", "-initrd", initialRAMDisk]
+    words += ["-smp", "\(accelerator == .kvm ? 2 : emulatedProcessors)", "-initrd", initialRAMDisk]
     words += ["-chardev", "file,id=console,path=/dev/stderr,append=on"]
     words += ["-serial", "chardev:console", "-qmp", "stdio", "-device", "virtio-rng-pci"]
     for drive in drives {

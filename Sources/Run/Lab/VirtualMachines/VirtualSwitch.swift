@@ -121,7 +121,9 @@ struct VirtualSwitch: MachineKind {
       ports: scripts.ports,
       kernelArguments: kernel + machine.kernelArguments,
       initialRAMDisk: "initrd.img",
-      drives: ["file=lower/boot/root.sqsh,readonly=on", "file=flash.img"]
+      drives: ["file=lower/boot/root.sqsh,readonly=on", "file=flash.img"],
+      // On a slow machine, a control plane and a kubelet need more than one.
+      emulatedProcessors: 2
     )
     // The kernel unpacks both archives.
     let seed: String =
