@@ -31,12 +31,18 @@ alone() (
 as_root=
 [ "$(id -u)" = 0 ] || as_root='sudo --preserve-env=http_proxy,https_proxy,no_proxy,HTTPS_PROXY,NO_PROXY'
 
+# is_installed COMMAND PACKAGE: many machines have a dynamic busybox, which cannot stand in for busybox-static.
+is_installed() {
+  installed=$(command -v "$1" || command -v "/usr/sbin/$1") || return 1
+  case $2 in *-static) ! ldd "$installed" 2>/dev/null | grep -q ' => ' ;; esac
+}
+
 # install_missing COMMAND:PACKAGE... installs the packages of Debian or Ubuntu whose commands are absent.
 # shellcheck disable=SC2086 # lists of words
 install_missing() {
   missing=
   for pair in "$@"; do
-    command -v "${pair%%:*}" >/dev/null 2>&1 || [ -x "/usr/sbin/${pair%%:*}" ] || missing="$missing ${pair#*:}"
+    (is_installed "${pair%%:*}" "${pair#*:}") || missing="$missing ${pair#*:}"
   done
   [ -n "$missing" ] || return 0
   if ! command -v apt-get >/dev/null; then
