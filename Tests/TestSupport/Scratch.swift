@@ -50,6 +50,8 @@ package final class Scratch: Sendable {
     let descriptor = open(file, O_RDONLY | O_CLOEXEC)
     guard descriptor >= 0 else { return }
     while fcntl(descriptor, setLease, F_RDLCK) != 0, errno == EAGAIN { usleep(1000) }
+    // A forked process would keep the lease, and the next write would end the tests with SIGIO.
+    _ = fcntl(descriptor, setLease, F_UNLCK)
     close(descriptor)
   }
 
