@@ -16,6 +16,21 @@ struct ArtifactsCheckTests {
     var location: String
   }
 
+  /// The empty directory has no binaries, so the error names the architecture that was understood.
+  @Test(arguments: [("i386", "for Kubernetes v1.20.2 on 386"), ("x87", "'x87' is not one of")])
+  func takesDebiansNamesOfArchitectures(name: String, message: String) async throws {
+    let kubewright = try CLIRunner()
+    let outcome = try await kubewright(
+      "artifacts",
+      "fetch",
+      "--kubernetes=v1.20.2",
+      "--arch=\(name)",
+      "--directory=.",
+      environment: ["XDG_CACHE_HOME": kubewright.directory.path]
+    )
+    #expect(outcome.errors.contains(message))
+  }
+
   /// Everything that the spec names is on this machine, and nothing listens there.
   @Test func asksTheMirrorsOfTheSpec() async throws {
     let kubewright = try CLIRunner()

@@ -16,33 +16,124 @@ import Values
     #expect(DebianArchive.upstream(version) == upstream)
   }
 
-  @Test(arguments: [
-    ("debian/changelog", "kubernetes (1.20.5+really1.20.2-1) unstable; urgency=medium\n\n  * x\n"),
-    ("CHANGELOG/CHANGELOG-1.20.md", "<!-- toc -->\n- [v1.20.1]\n# v1.20.2\n# v1.20.1\n"),
-  ])
-  func readsTheVersionOfASourceTree(file: String, text: String) async throws {
+  /// Returns a script with the names of a commit, as `git archive` writes them.
+  private static func archived(_ names: String) -> [String: String] {
+    let script: String =
+      "  if [[ '%' == \"%\" ]]; then\n    # for example 'tag: v1.8.3'\n"
+      + "    if [[ '\(names)' =~ tag ]]; then\n"
+    return ["hack/lib/version.sh": script]
+  }
+
+  /// A tag's change log ends at the release before it.
+  private static let changeLogs: [String: String] = [
+    "CHANGELOG/CHANGELOG-1.20.md": "# v1.20.1\n", "CHANGELOG/CHANGELOG-1.9.md": "# v1.9.9\n",
+  ]
+
+  private static let trees: [([String: String], Bool)] = [
+    (["debian/changelog": "kubernetes (1.20.5+really1.20.2-1) unstable\n\n  * x\n"], true),
+    (archived("tag: v1.20.2"), true),
+    (archived("HEAD -> release-1.20, tag: v1.20.3-rc.0, tag: v1.20.2"), true),
+    (archived("$Format:%D$"), false), (archived(""), false),
+  ]
+
+  @Test(arguments: trees)
+  func acceptsTheSourceOfTheRelease(files: [String: String], isStated: Bool) async throws {
     try await withScratchDirectory { directory in
-      let tree = try makeTree(
-        in: directory,
-        [file: text, "CHANGELOG/CHANGELOG-1.9.md": "# v1.9.9\n"]
-      )
-      #expect(await tree.version() == KubernetesVersion(1, 20, 2))
+      let tree = try makeTree(in: directory, files.merging(Self.changeLogs) { $1 })
+      let found: Bool = try await tree.confirm(KubernetesVersion(1, 20, 2))
+      #expect(found == isStated)
     }
   }
 
-  @Test func rejectsASourceTreeOfAnotherVersion() async throws {
+  private static let unfitTrees: [([String: String], String)] = [
+    (archived("tag: v1.20.2"), "is v1.20.2, not v1.20.3"),
+    (["CHANGELOG-1.11.md": ""], "is 1.11, not v1.20.3"),
+    (["go.mod": "go 1.999\n"], "building Kubernetes v1.20.3 needs Go 1.999 or newer"),
+  ]
+
+  @Test(arguments: unfitTrees)
+  func checksTheTreeAndGoFirst(files: [String: String], message: String) async throws {
     try await withScratchDirectory { directory in
-      let tree = try makeTree(in: directory, ["CHANGELOG/CHANGELOG-1.20.md": "# v1.20.2\n"])
+      let tree = try makeTree(in: directory, files)
       let failure = await #expect(throws: Failure.self) {
         try await ArtifactStore(cache: "\(directory)/cache").build(
-          request(.kubelet, version: KubernetesVersion(1, 20, 3)),
+          request(.etcd, .kubelet, version: KubernetesVersion(1, 20, 3)),
           tree: tree.directory,
           installPrerequisites: false,
           progress: EventLog().sink
         )
       }
       #expect(failure?.kind == .artifact)
-      #expect(failure?.description.contains("is v1.20.2, not v1.20.3") == true)
+      #expect(failure?.what.hasSuffix(message) == true)
+      #expect(!LocalFile.exists("\(directory)/cache/apt"))
+    }
+  }
+
+  @Test(arguments: [
+    ("go version go1.11 linux/amd64", 11), ("go version go1.19.8 linux/386", 19),
+    ("go version go1.26rc1 linux/amd64", 26), ("go version devel go1.27-0a1b Mon Jan 4", 27),
+  ])
+  func readsTheReleaseOfGo(text: String, minor: Int) {
+    #expect(GoToolchain.release(in: text) == Minor(1, minor))
+  }
+
+  /// The archive has another release, so that the build ends after it has read the tree.
+  @Test(arguments: [true, false], [true, false])
+  func readsASourceArchive(isPublished: Bool, hasTopDirectory: Bool) async throws {
+    try await FakeUpstream.with { upstream in
+      try await withScratchDirectory { directory in
+        let tree = try makeTree(in: directory, Self.archived("tag: v1.12.5"))
+        let archive: String = "\(directory)/source.tar.gz"
+        let members: [String] = hasTopDirectory ? [directory, "tree"] : [tree.directory, "."]
+        _ = try await Tool.output("tar", ["-czf", archive, "-C"] + members, purpose: "packing")
+        let bytes: [UInt8] = try LocalFile.read(archive)
+        let path: String = "v1.12.4/kubernetes-src.tar.gz"
+        try upstream.put(bytes, at: path)
+        try upstream.put(Array(Digest(of: bytes).hex.utf8), at: "\(path).sha256")
+        var site = ArtifactStore(cache: "\(directory)/cache")
+        site.publishedSite = try DownloadSite(mirror: upstream.base)
+        let store: ArtifactStore = site
+        let failure = await #expect(throws: Failure.self) {
+          try await store.build(
+            request(.kubelet, version: KubernetesVersion(1, 12, 4)),
+            tree: isPublished ? nil : archive,
+            installPrerequisites: false,
+            progress: EventLog().sink
+          )
+        }
+        #expect(failure?.what.hasSuffix("is v1.12.5, not v1.12.4") == true)
+        #expect(upstream.requests.contains("/\(path)") == isPublished)
+        #expect(!LocalFile.exists("\(directory)/cache/work/source"))
+      }
+    }
+  }
+
+  @Test(.timeLimit(.minutes(10))) func downloadsDoNotWaitForABuild() async throws {
+    try await FakeUpstream.with { upstream in
+      try upstream.put(binary("kubelet"), as: "kubelet")
+      try await withScratchDirectory { cache in
+        let log = EventLog()
+        let stored = try await CacheLock.hold(cache, for: .builds, progress: log.sink) {
+          try await ArtifactStore(cache: cache).ensure(
+            request(.kubelet),
+            sources: [.mirror(upstream.base), .build],
+            progress: log.sink
+          )
+        }
+        #expect(stored[.kubelet] != nil)
+        #expect(!log.notes.contains { $0.hasPrefix("waiting") })
+      }
+    }
+  }
+
+  @Test(arguments: [("kube-openapi", true), ("code-generator", false)])
+  func findsTheOpenAPIGenerator(project: String, reports: Bool) async throws {
+    try await withScratchDirectory { directory in
+      let path: String = "vendor/k8s.io/\(project)/cmd/openapi-gen"
+      let tree = try makeTree(in: directory, ["\(path)/main.go": ""])
+      let command = try #require(tree.openAPIGenerator)
+      #expect(tree.lacksOpenAPI && command.rawValue == path)
+      #expect(command.reportFlags(in: "/out").contains("-r") == reports)
     }
   }
 

@@ -27,7 +27,8 @@ struct ArtifactsCheckCommand: ConsoleCommand {
       "amd64, 386, arm64 or arm; repeat it for more (default: those of the hosts, or else amd64 "
         + "and arm64).",
       valueName: "arch"
-    )
+    ),
+    transform: { try parseArchitecture($0) }
   )
   var arch: [Architecture] = []
 

@@ -50,11 +50,7 @@ struct ArtifactOptions: ParsableArguments {
           + "\(Catalog.standard.installable.upperBound), such as \(Catalog.standard.proven)"
       )
     }
-    guard let architecture = Architecture(rawValue: arch) else {
-      throw ValidationError(
-        "'\(arch)' is not one of \(Architecture.allCases.map(\.rawValue).joined(separator: ", "))"
-      )
-    }
+    let architecture: Architecture = try parseArchitecture(arch)
     let cluster = ClusterSpec(
       name: "artifacts",
       kubernetes: KubernetesSpec(version: version),
@@ -170,12 +166,17 @@ struct ArtifactsFetchCommand: ConsoleCommand {
 struct ArtifactsBuildCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "build",
-    abstract: "Build binaries from Debian's source package or from a source tree."
+    abstract: "Build binaries from the source of Kubernetes."
   )
 
   @OptionGroup var options: ArtifactOptions
 
-  @Option(help: ArgumentHelp("A Kubernetes source tree to build from.", valueName: "dir"))
+  @Option(
+    help: ArgumentHelp(
+      "A Kubernetes source tree or its tar archive (default: fetch the source).",
+      valueName: "path"
+    )
+  )
   var source: String?
 
   @Flag(help: "Build only the all-in-one hyperkube binary, which releases up to 1.16 have.")
@@ -219,7 +220,8 @@ struct ArtifactsBundleCommand: ConsoleCommand {
     help: ArgumentHelp(
       "amd64, 386, arm64 or arm; repeat it for more (default: those of the hosts).",
       valueName: "arch"
-    )
+    ),
+    transform: { try parseArchitecture($0) }
   )
   var arch: [Architecture] = []
 
@@ -244,7 +246,15 @@ struct ArtifactsBundleCommand: ConsoleCommand {
   }
 }
 
-extension Architecture: ExpressibleByArgument {}
+/// Returns the architecture that Go or Debian calls `name`, such as `386` or `i386`.
+/// - Throws: `ValidationError` for any other name.
+func parseArchitecture(_ name: String) throws -> Architecture {
+  let all: [Architecture] = Architecture.allCases
+  guard let found = all.first(where: { $0.rawValue == name || $0.debianName == name }) else {
+    throw ValidationError("'\(name)' is not one of \(all.map(\.rawValue).joined(separator: ", "))")
+  }
+  return found
+}
 
 struct ArtifactsNewestCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

@@ -6,8 +6,10 @@ import Values
 struct ArtifactBuilder: Sendable {
   let cache: String
   let artifactCache: ArtifactCache
-  /// The user's source tree; nil for Debian's.
+  /// The user's source tree, or an archive of it.
   let tree: String?
+  /// The site with the source of other releases than Debian's; nil if they are not to be built.
+  let site: ArtifactDownloader?
   let installing: Bool
   let progress: ArtifactEventSink
 
@@ -19,12 +21,18 @@ struct ArtifactBuilder: Sendable {
     "etcd and the CNI plugins come from Debian, and need glibc 2.34 or newer on the hosts"
 
   private var work: String { "\(cache)/work" }
+  /// The directory into which an archive of the source is unpacked.
+  var unpackedSource: String { "\(work)/source" }
   private var go: GoToolchain { GoToolchain(buildCache: "\(cache)/go-build") }
   var debian: DebianArchive { DebianArchive(directory: "\(cache)/apt", progress: progress) }
 
   /// Builds `names`, and returns the reasons for those that cannot be built.
+  ///
+  /// `prepared` is the result of `prepare`, if the caller has checked the source already.
   /// - Throws: `CancellationError`, and failures to read or write files.
-  func build(_ names: [ArtifactName], _ request: ArtifactRequest) async throws -> SourceResult {
+  func build(_ names: [ArtifactName], _ request: ArtifactRequest, prepared: KubernetesBuild? = nil)
+    async throws -> SourceResult
+  {
     var result = SourceResult()
     // Quick parts come first, so that a missing package is reported before a long build.
     let parts: [([ArtifactName], ([ArtifactName]) async throws -> [ArtifactName: StoredArtifact])] =
@@ -33,7 +41,9 @@ struct ArtifactBuilder: Sendable {
         (names.filter { $0.family == .networkPlugins }, { try await networkPlugins($0, request) }),
         (names.filter { $0 == .busybox }, { _ in try await busybox(request) }),
         (names.filter { $0 == .pause }, { _ in try await pause(request) }),
-        (names.filter { $0.family == .kubernetes }, { try await kubernetes($0, request) }),
+        (
+          names.filter { $0.family == .kubernetes }, { try await kubernetes($0, request, prepared) }
+        ),
       ]
     if names.contains(where: { $0.family == .etcd || $0.family == .networkPlugins }) {
       await progress(.note(Self.libraryNote))
@@ -57,13 +67,16 @@ struct ArtifactBuilder: Sendable {
     return try await debian.kubernetesVersion()
   }
 
-  private func kubernetes(
-    _ names: [ArtifactName],
-    _ request: ArtifactRequest
-  ) async throws -> [ArtifactName: StoredArtifact] {
+  /// Returns the build of Kubernetes' binaries `names`, after checking all that it needs.
+  /// - Throws: `Failure` if the source, Go, the C compiler or the disk is unfit.
+  func prepare(_ names: [ArtifactName], _ request: ArtifactRequest) async throws -> KubernetesBuild
+  {
+    let purpose: String = "building Kubernetes \(request.version)"
     if names.contains(.hyperkube) { try Hyperkube.check(request.version) }
+    try await checkGo(purpose)
     let tree = try await sourceTree(for: request.version)
     if names.contains(.hyperkube) { try Hyperkube.check(tree) }
+    try await go.require(tree.language, for: purpose)
     let build = KubernetesBuild(
       tree: tree,
       version: request.version,
@@ -74,7 +87,18 @@ struct ArtifactBuilder: Sendable {
       go: go,
       progress: progress
     )
-    try await check([.go] + (build.usesC ? compiler(for: request) : []), "building Kubernetes")
+    if build.usesC { try await check(compiler(for: request), purpose) }
+    try build.checkDisk()
+    return build
+  }
+
+  private func kubernetes(
+    _ names: [ArtifactName],
+    _ request: ArtifactRequest,
+    _ prepared: KubernetesBuild?
+  ) async throws -> [ArtifactName: StoredArtifact] {
+    let build: KubernetesBuild
+    if let prepared { build = prepared } else { build = try await prepare(names, request) }
     let directory = try await build.run()
     var stored: [ArtifactName: StoredArtifact] = [:]
     for name in names {
@@ -108,27 +132,51 @@ struct ArtifactBuilder: Sendable {
   }
 
   private func sourceTree(for version: KubernetesVersion) async throws -> SourceTree {
-    if let tree {
-      let tree = try SourceTree(at: tree, work: work)
-      switch await tree.version() {
-      case .some(let found) where found != version:
-        throw Failure(.artifact, "the source tree \(tree.directory) is \(found), not \(version)")
-      case .none:
-        await progress(.note("the source tree does not state its version; assuming \(version)"))
-      default: break
-      }
-      return tree
+    let found: SourceTree
+    if let tree, FileStatus(of: tree) == nil {
+      found = try SourceTree(at: tree, work: work)
+    } else if let tree {
+      found = try await SourceTree.unpack(tree, into: unpackedSource, work: work)
+    } else if let site, version != ArtifactSource.debianRelease {
+      found = try await publishedTree(of: version, from: site)
+    } else {
+      return try await debianTree(of: version)
     }
+    let isStated: Bool = try await found.confirm(version)
+    if !isStated {
+      await progress(.note("the source tree does not state its version; assuming \(version)"))
+    }
+    return found
+  }
+
+  private func publishedTree(of version: KubernetesVersion, from downloader: ArtifactDownloader)
+    async throws -> SourceTree
+  {
+    await progress(.note("fetching the source of Kubernetes \(version)"))
+    switch try await downloader.verified(downloader.site.source(of: version)) {
+    case .missing(_, let reason):
+      throw Failure(
+        .artifact,
+        "cannot fetch the source of Kubernetes \(version)",
+        why: reason,
+        remedy: "name the release's source tree or its archive with --source"
+      )
+    case .file(let archive, _):
+      defer { try? LocalFile.remove(archive) }
+      return try await SourceTree.unpack(archive, into: unpackedSource, work: work)
+    }
+  }
+
+  private func debianTree(of version: KubernetesVersion) async throws -> SourceTree {
     let kept = "\(cache)/source/kubernetes-\(version)"
     if LocalFile.exists(kept) { return SourceTree(inGoPath: kept) }
-    try await check(Prerequisite.packages + [.dpkgSource, .go], "building Kubernetes")
+    try await check(Prerequisite.packages + [.dpkgSource], "building Kubernetes")
     let offered = try await debian.kubernetesVersion()
     guard offered == version else {
       throw Failure(
         .artifact,
         "Debian's source package has Kubernetes \(offered), not \(version)",
-        remedy: "build from a source tree: kubewright artifacts build --kubernetes \(version) "
-          + "--source DIR"
+        remedy: "build it first: kubewright artifacts build --kubernetes \(version)"
       )
     }
     await progress(.note("fetching the source of Kubernetes \(version) from Debian"))
@@ -196,7 +244,7 @@ struct ArtifactBuilder: Sendable {
   }
 
   private func pause(_ request: ArtifactRequest) async throws -> [ArtifactName: StoredArtifact] {
-    try await check([.go], "building the pause image")
+    try await checkGo("building the pause image")
     let directory = "\(work)/pause-\(request.architecture.rawValue)"
     try LocalFile.makeDirectory(directory)
     try LocalFile.write(PauseImage.source, to: "\(directory)/pause.go")
@@ -262,6 +310,11 @@ struct ArtifactBuilder: Sendable {
     let result = try body(directory, release)
     try LocalFile.remove(directory)
     return result
+  }
+
+  private func checkGo(_ purpose: String) async throws {
+    try await check([.go], purpose)
+    try await go.require(GoToolchain.oldest, for: purpose)
   }
 
   private func check(_ wanted: [Prerequisite], _ purpose: String) async throws {

@@ -7,6 +7,39 @@ struct GoToolchain: Sendable {
   /// Go's build cache, `go-build` in Kubewright's cache, which lets an interrupted build resume.
   let buildCache: String
 
+  /// The first Go that has the flag -overlay.
+  ///
+  /// Source: the release notes of Go 1.16.
+  static let oldest = Minor(1, 16)
+
+  /// Checks that the installed Go is `needed` or newer.
+  /// - Throws: `Failure(.artifact)` naming both releases.
+  func require(_ needed: Minor, for purpose: String) async throws {
+    let text: String = try await Tool.output(
+      "go",
+      ["version"],
+      environment: environment(for: nil),
+      purpose: "asking Go for its version"
+    )
+    guard let found = Self.release(in: text), found < needed else { return }
+    throw Failure(
+      .artifact,
+      "\(purpose) needs Go \(needed) or newer",
+      why: "\(Tool.path(of: "go") ?? "go") is Go \(found)",
+      remedy: "install a newer Go from https://go.dev/dl, and put it first in PATH"
+    )
+  }
+
+  /// Returns the release in the output of `go version`, such as `go version go1.19.8 linux/amd64`.
+  static func release(in text: String) -> Minor? {
+    let start: String = "go1."
+    let word: Substring? = text.split(whereSeparator: \.isWhitespace).first { $0.hasPrefix(start) }
+    guard let word, let number = Int(word.dropFirst(start.count).prefix(while: \.isNumber)) else {
+      return nil
+    }
+    return Minor(1, number)
+  }
+
   /// Builds the source in `directory` without cgo, and returns the binary.
   /// - Throws: `Failure(.artifact)` with the compiler's errors.
   func build(_ directory: String, for architecture: Architecture) async throws -> [UInt8] {

@@ -31,7 +31,6 @@ struct KubernetesBuild: Sendable {
 
   /// Builds the binaries, and returns their directory.
   func run() async throws -> String {
-    try checkDisk()
     let clock = ContinuousClock()
     let start = clock.now
     let stage = "build Kubernetes \(version) for \(architecture.rawValue)"
@@ -91,12 +90,13 @@ struct KubernetesBuild: Sendable {
       debian: debian,
       output: "\(work)/reflect2"
     ).replacements()
-    if names.contains(.apiServer) || names.contains(.hyperkube), tree.lacksOpenAPI {
+    if names.contains(.apiServer) || names.contains(.hyperkube), tree.lacksOpenAPI,
+      let command = tree.openAPIGenerator
+    {
       await progress(.note("generating the OpenAPI definitions"))
-      replacements.merge(
-        try await OpenAPIGenerator(tree: tree, go: go, output: "\(work)/openapi-\(mark)")
-          .replacements()
-      ) { $1 }
+      let output: String = "\(work)/openapi-\(mark)"
+      let generator = OpenAPIGenerator(tree: tree, command: command, go: go, output: output)
+      replacements.merge(try await generator.replacements()) { $1 }
     }
     guard !replacements.isEmpty else { return [] }
     let file = "\(work)/overlay-\(mark).json"
@@ -126,7 +126,8 @@ struct KubernetesBuild: Sendable {
   /// A file that exists once Go's cache has a complete build for this architecture.
   private var warmMark: String { "\(go.buildCache)/built-\(architecture.rawValue)" }
 
-  private func checkDisk() throws {
+  /// - Throws: `Failure(.artifact)` if the cache's disk is too full for the build.
+  func checkDisk() throws {
     try LocalFile.makeDirectory(work)
     let needed = LocalFile.exists(warmMark) ? Self.neededBytesWarm : Self.neededBytes
     guard let free = LocalFile.freeBytes(at: work), free < needed else { return }

@@ -6,7 +6,21 @@ import Values
 ///
 /// Source: build/root/Makefile.generated_files of Kubernetes 1.20, target `gen_openapi`.
 struct OpenAPIGenerator: Sendable {
+  /// The generator's directory in a source tree.
+  enum Command: String, Sendable, CaseIterable {
+    /// From 1.12 on.
+    case kubeOpenAPI = "vendor/k8s.io/kube-openapi/cmd/openapi-gen"
+    case codeGenerator = "vendor/k8s.io/code-generator/cmd/openapi-gen"
+
+    /// Returns the flags that keep violations of the API's rules from failing the generator; the
+    /// older one has no such rules.
+    func reportFlags(in directory: String) -> [String] {
+      self == .kubeOpenAPI ? ["-r", "\(directory)/violations.report"] : []
+    }
+  }
+
   let tree: SourceTree
+  let command: Command
   let go: GoToolchain
   /// The directory for the generated file; the source tree is not changed.
   let output: String
@@ -31,7 +45,7 @@ struct OpenAPIGenerator: Sendable {
     let environment = go.environment(for: nil, tree: tree)
     _ = try await Tool.output(
       "go",
-      ["build", "-o", generator, "k8s.io/kubernetes/vendor/k8s.io/kube-openapi/cmd/openapi-gen"],
+      ["build", "-o", generator, "k8s.io/kubernetes/\(command.rawValue)"],
       environment: environment,
       directory: tree.directoryInGoPath,
       purpose: "building the OpenAPI generator"
@@ -48,8 +62,7 @@ struct OpenAPIGenerator: Sendable {
         "--logtostderr", "-i", packages.joined(separator: ","), "-p", Self.package,
         "-O", "zz_generated.openapi", "-h",
         "\(tree.directory)/hack/boilerplate/boilerplate.generatego.txt", "--output-base", output,
-        "-r", "\(output)/violations.report",
-      ],
+      ] + command.reportFlags(in: output),
       environment: environment.merging(["GOROOT": root]) { $1 },
       directory: tree.directoryInGoPath,
       purpose: "generating the OpenAPI definitions"

@@ -37,6 +37,21 @@ struct SourceTree: Sendable {
     try LocalFile.link(directoryInGoPath, to: directory)
   }
 
+  /// Unpacks a tar archive of a tree into `place`, which it replaces, and uses that tree.
+  /// - Throws: `Failure(.artifact)` if the file is not an archive of Kubernetes' source.
+  static func unpack(_ archive: String, into place: String, work: String) async throws -> Self {
+    try LocalFile.remove(place)
+    try LocalFile.makeDirectory(place)
+    _ = try await Tool.output(
+      "tar",
+      ["--extract", "--file", archive, "--directory", place, "--no-same-owner"],
+      purpose: "unpacking \(archive)"
+    )
+    // GitHub's archives have the tree in a directory, and those of dl.k8s.io do not.
+    let names: [String] = LocalFile.names(in: place)
+    return try Self(at: names.count == 1 ? "\(place)/\(names[0])" : place, work: work)
+  }
+
   /// Uses the tree inside the GOPATH `goPath`.
   init(inGoPath goPath: String) {
     self.goPath = goPath
@@ -50,8 +65,12 @@ struct SourceTree: Sendable {
 
   /// Whether the OpenAPI definitions have to be generated before a build; newer trees include them.
   var lacksOpenAPI: Bool {
-    LocalFile.exists("\(directory)/vendor/k8s.io/kube-openapi/cmd/openapi-gen")
-      && !LocalFile.exists("\(directory)/\(OpenAPIGenerator.path)")
+    openAPIGenerator != nil && !LocalFile.exists("\(directory)/\(OpenAPIGenerator.path)")
+  }
+
+  /// The tree's generator of the OpenAPI definitions.
+  var openAPIGenerator: OpenAPIGenerator.Command? {
+    OpenAPIGenerator.Command.allCases.first { LocalFile.exists("\(directory)/\($0.rawValue)") }
   }
 
   /// Whether a complete kubelet needs a C compiler.
@@ -61,11 +80,9 @@ struct SourceTree: Sendable {
   /// 1.20.
   var kubeletNeedsC: Bool {
     let vendor = "\(directory)/vendor/github.com"
-    let handler =
-      (try? LocalFile.read("\(vendor)/google/cadvisor/container/libcontainer/handler.go")) ?? []
-    let lines = String(decoding: handler, as: UTF8.self).split(whereSeparator: \.isNewline)
+    let handler = lines(of: "vendor/github.com/google/cadvisor/container/libcontainer/handler.go")
     let graphics = LocalFile.names(in: "\(vendor)/mindprince/gonvml").filter { $0.hasSuffix(".go") }
-    return lines.contains("// +build cgo") || graphics == ["bindings.go"]
+    return handler.contains("// +build cgo") || graphics == ["bindings.go"]
   }
 
   /// The lowest `go` version in go.mod for which a tree is built in module mode.
@@ -74,10 +91,8 @@ struct SourceTree: Sendable {
   private static let firstModuleLanguage = Minor(1, 18)
 
   /// The Go version in go.mod.
-  private var language: Minor {
-    let text = (try? LocalFile.read("\(directory)/go.mod")) ?? []
-    let line = String(decoding: text, as: UTF8.self).split(whereSeparator: \.isNewline)
-      .first { $0.hasPrefix("go ") }
+  var language: Minor {
+    let line = lines(of: "go.mod").first { $0.hasPrefix("go ") }
     let numbers = line?.dropFirst(3).split(separator: ".").prefix(2).joined(separator: ".")
     return numbers.flatMap { Minor($0) } ?? Minor(1, 0)
   }
@@ -87,34 +102,78 @@ struct SourceTree: Sendable {
     return lacksOpenAPI || language < Self.firstModuleLanguage ? .goPath : .vendored
   }
 
-  /// Returns the tree's version from Debian's change log, the Git tag or Kubernetes' change log;
-  /// nil if there is none.
-  func version() async -> KubernetesVersion? {
-    if let log = try? LocalFile.read("\(directory)/debian/changelog") {
-      let line = String(decoding: log.prefix { $0 != 0x0a }, as: UTF8.self)
-      if let open = line.firstIndex(of: "("), let close = line.firstIndex(of: ")"), open < close,
-        let version = KubernetesVersion(
-          DebianArchive.upstream(line[line.index(after: open)..<close])
-        )
-      {
-        return version
-      }
+  /// Checks that the tree is the release `wanted`.
+  /// - Returns: false if the tree does not state its release, and nothing contradicts `wanted`.
+  /// - Throws: `Failure(.artifact)` if it is another release.
+  func confirm(_ wanted: KubernetesVersion) async throws -> Bool {
+    func mismatch(_ found: String) -> Failure {
+      Failure(
+        .artifact,
+        "the source tree \(directory) is \(found), not \(wanted)",
+        remedy: "correct --kubernetes, or leave out --source"
+      )
     }
-    if LocalFile.exists("\(directory)/.git"),
+    if let found = await version() {
+      guard found == wanted else { throw mismatch(found.description) }
+      return true
+    }
+    if let found = newestChangeLog, found != wanted.minor { throw mismatch(found.description) }
+    return false
+  }
+
+  /// Returns the tree's release from Debian's change log, its archive's tag or its Git tag; nil if
+  /// there is none.
+  func version() async -> KubernetesVersion? {
+    if let stated = debianVersion ?? archivedTag { return stated }
+    guard LocalFile.exists("\(directory)/.git"),
       let tag = try? await LocalCommand(
         ["git", "-C", directory, "describe", "--tags", "--exact-match", "--match", "v*"]
       ).outcome(),
-      tag.exitCode == 0, let version = KubernetesVersion(tag.output.trimmed)
-    {
-      return version
-    }
-    let logs = LocalFile.names(in: "\(directory)/CHANGELOG").compactMap { name in
-      Minor(String(name.dropFirst("CHANGELOG-".count).dropLast(".md".count)))
-    }
-    guard let newest = logs.max(),
-      let log = try? LocalFile.read("\(directory)/CHANGELOG/CHANGELOG-\(newest).md")
+      tag.exitCode == 0
     else { return nil }
-    return String(decoding: log, as: UTF8.self).split(whereSeparator: \.isNewline).lazy
-      .compactMap { $0.hasPrefix("# v") ? KubernetesVersion(String($0.dropFirst(2))) : nil }.first
+    return KubernetesVersion(tag.output.trimmed)
+  }
+
+  private func lines(of path: String) -> [Substring] {
+    let text: [UInt8] = (try? LocalFile.read("\(directory)/\(path)")) ?? []
+    return String(decoding: text, as: UTF8.self).split(whereSeparator: \.isNewline)
+  }
+
+  private var debianVersion: KubernetesVersion? {
+    guard let line = lines(of: "debian/changelog").first, let open = line.firstIndex(of: "("),
+      let close = line.firstIndex(of: ")"), open < close
+    else { return nil }
+    return KubernetesVersion(DebianArchive.upstream(line[line.index(after: open)..<close]))
+  }
+
+  /// The release among the names of the commit, which `git archive` writes into a condition of a
+  /// script.
+  ///
+  /// Source: hack/lib/version.sh and hack/lib/.gitattributes of 1.11 to 1.36.
+  private var archivedTag: KubernetesVersion? {
+    let start: String = "if [[ '"
+    for line in lines(of: "hack/lib/version.sh") {
+      let code: Substring = line.drop(while: \.isWhitespace)
+      guard code.hasPrefix(start) else { continue }
+      let names: Substring = code.dropFirst(start.count).prefix { $0 != "'" }
+      for name in names.split(separator: ",") {
+        let text: String = String(name).trimmed
+        if text.hasPrefix("tag: "), let tag = KubernetesVersion(String(text.dropFirst(5))) {
+          return tag
+        }
+      }
+    }
+    return nil
+  }
+
+  /// The minor of the newest change log.
+  ///
+  /// The log does not tell the patch, because a release's notes are written after its tag.
+  private var newestChangeLog: Minor? {
+    let start: String = "CHANGELOG-"
+    let names: [String] =
+      LocalFile.names(in: directory) + LocalFile.names(in: "\(directory)/CHANGELOG")
+    return names.filter { $0.hasPrefix(start) }
+      .compactMap { Minor(String($0.dropFirst(start.count).dropLast(".md".count))) }.max()
   }
 }

@@ -92,10 +92,7 @@ struct DownloadSite: Sendable {
     switch name.family {
     case .kubernetes:
       var release = file(Self.kubernetes, "\(version)/bin/linux/\(architecture)", name.rawValue)
-      let best = Catalog.standard.fact(.releaseChecksum, at: request.version.minor)
-      if let algorithm = Checksum.Algorithm(rawValue: best), algorithm != .sha256 {
-        release.checksums.append((algorithm, "\(release.url).\(best)"))
-      }
+      release.checksums = Self.checksums(of: release.url, at: request.version.minor)
       return release
     case .etcd:
       let stem = "etcd-\(version)-linux-\(architecture)"
@@ -161,6 +158,26 @@ struct DownloadSite: Sendable {
       return base.map { file($0, "images/\(architecture)/\(version.fileNameSafe)", name.rawValue) }
     case .supplied: return nil
     }
+  }
+
+  /// Returns the checksum files of a file of Kubernetes.
+  private static func checksums(of url: String, at minor: Minor)
+    -> [(algorithm: Checksum.Algorithm, url: String)]
+  {
+    var checksums: [(algorithm: Checksum.Algorithm, url: String)] = [(.sha256, "\(url).sha256")]
+    let best = Catalog.standard.fact(.releaseChecksum, at: minor)
+    if let algorithm = Checksum.Algorithm(rawValue: best), algorithm != .sha256 {
+      checksums.append((algorithm, "\(url).\(best)"))
+    }
+    return checksums
+  }
+
+  /// Returns the archive of a release's source.
+  ///
+  /// Source: the table "Source Code" of each release in Kubernetes' change logs.
+  func source(of version: KubernetesVersion) -> Release {
+    let url: String = "\(base ?? Self.kubernetes)/\(version)/kubernetes-src.tar.gz"
+    return Release(url: url, checksums: Self.checksums(of: url, at: version.minor), names: [])
   }
 
   /// Returns the Helm archive for an operator's machine.

@@ -17,8 +17,8 @@ package enum ArtifactSource: Sendable, Equatable {
   /// Built on this machine from Debian's source package, or unpacked from its binary packages.
   case build
 
-  /// The minor of Kubernetes in Debian's source package.
-  static let debianMinor = Minor(1, 20)
+  /// The release of Kubernetes in Debian's source package.
+  static let debianRelease = KubernetesVersion(1, 20, 2)
 
   /// The text for `StoredArtifact.source`.
   var label: String {

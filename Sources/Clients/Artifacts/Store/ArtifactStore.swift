@@ -74,7 +74,7 @@ package struct ArtifactStore: Sendable {
     var binaries = request
     binaries.needed.removeAll { $0.family == .image }
     let canBuild =
-      request.version.minor == ArtifactSource.debianMinor
+      request.version.minor == ArtifactSource.debianRelease.minor
       || artifactCache.find(.kubelet, request, from: .build) != nil
     let asked = all.filter { canBuild || $0 != .build }
     let stored = try await ensure(binaries, cached: all, asked: asked, progress: progress)
@@ -97,12 +97,11 @@ package struct ArtifactStore: Sendable {
     {
       var result = SourceResult(stored: order.settled(request))
       for source in asked {
-        for name in missing(request, result.stored, [source]) {
-          result.stored[name] = artifactCache.find(name, request, from: source)
-        }
-        let wanted = missing(request, result.stored, [source])
+        var wanted: [ArtifactName] = missing(request, result.stored, [source])
+        for name in wanted { result.stored[name] = artifactCache.find(name, request, from: source) }
+        wanted = missing(request, result.stored, [source])
         if wanted.isEmpty { continue }
-        result.merge(try await obtain(wanted, request, from: source, progress: progress))
+        result.merge(try await obtainOnce(wanted, request, from: source, progress: progress))
       }
       return result
     }
@@ -138,7 +137,7 @@ package struct ArtifactStore: Sendable {
       }
       return try await checked(result, request, progress: progress)
     }
-    let stored = isComplete ? found : try await CacheLock.hold(cache, progress: progress, complete)
+    let stored = isComplete ? found : try await complete()
     try request.requirePins(of: stored)
     for note in order.notes(on: stored, request) + request.unprovenReleases(in: stored) {
       await progress(.note(note))
@@ -148,8 +147,9 @@ package struct ArtifactStore: Sendable {
 
   /// Builds the artifacts of `request` on this machine.
   ///
-  /// Kubernetes is built from the source tree `tree` or from Debian's source package. etcd, CNI
-  /// plugins and busybox come from Debian's binary packages. A given tree is built every time,
+  /// Kubernetes is built from `tree`, a source tree or its archive. Without one, the source comes
+  /// from Debian's package or from the download site. The source and Go are checked first. etcd,
+  /// CNI plugins and busybox come from Debian's binary packages. A given tree is built every time,
   /// which is quick with Go's cache.
   /// - Throws: `Failure(.artifact)` naming the binaries that cannot be built, and why.
   package func build(
@@ -161,14 +161,23 @@ package struct ArtifactStore: Sendable {
     var native: ArtifactRequest = wanted
     native.mixedHosts = nil
     let request: ArtifactRequest = native
-    return try await CacheLock.hold(cache, progress: progress) {
+    let maker: ArtifactBuilder = builder(
+      tree: tree,
+      site: try downloader(for: .published, progress: progress),
+      installing: installPrerequisites,
+      progress: progress
+    )
+    return try await CacheLock.hold(cache, for: .builds, progress: progress) {
+      () async throws -> [ArtifactName: StoredArtifact] in
+      defer { try? LocalFile.remove(maker.unpackedSource) }
       // A hyperkube binary from an earlier build is no substitute for the separate binaries.
       var result = SourceResult(stored: ready(request, [.build]).filter { $0.key == $0.value.name })
       if tree != nil { result.stored = result.stored.filter { $0.key.family != .kubernetes } }
-      result.merge(
-        try await builder(tree: tree, installing: installPrerequisites, progress: progress)
-          .build(missing(request, result.stored, [.build]), request)
-      )
+      let names: [ArtifactName] = missing(request, result.stored, [.build])
+      let compiled: [ArtifactName] = names.filter { $0.family == .kubernetes }
+      var prepared: KubernetesBuild?
+      if !compiled.isEmpty { prepared = try await maker.prepare(compiled, request) }
+      result.merge(try await maker.build(names, request, prepared: prepared))
       return try await checked(result, request, progress: progress)
     }
   }
@@ -196,6 +205,25 @@ package struct ArtifactStore: Sendable {
   ) -> [ArtifactName] {
     request.needed.filter { name in
       found[name] == nil && sources.contains { $0.offers(name) }
+    }
+  }
+
+  /// Gets `names` with the source's lock, except those that another run has cached meanwhile.
+  private func obtainOnce(
+    _ names: [ArtifactName],
+    _ request: ArtifactRequest,
+    from source: ArtifactSource,
+    progress: @escaping ArtifactEventSink
+  ) async throws -> SourceResult {
+    let work: CacheLock.Work = source == .build ? .builds : .downloads
+    return try await CacheLock.hold(cache, for: work, progress: progress) {
+      () async throws -> SourceResult in
+      var result = SourceResult()
+      for name in names { result.stored[name] = artifactCache.find(name, request, from: source) }
+      let wanted: [ArtifactName] = names.filter { result.stored[$0] == nil }
+      if wanted.isEmpty { return result }
+      result.merge(try await obtain(wanted, request, from: source, progress: progress))
+      return result
     }
   }
 
@@ -232,6 +260,7 @@ package struct ArtifactStore: Sendable {
 
   func builder(
     tree: String? = nil,
+    site: ArtifactDownloader? = nil,
     installing: Bool = false,
     progress: @escaping ArtifactEventSink
   ) -> ArtifactBuilder {
@@ -239,6 +268,7 @@ package struct ArtifactStore: Sendable {
       cache: cache,
       artifactCache: artifactCache,
       tree: tree?.absolutePath,
+      site: site,
       installing: installing,
       progress: progress
     )

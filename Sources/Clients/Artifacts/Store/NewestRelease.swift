@@ -21,7 +21,9 @@ extension ArtifactStore {
         if outcome != .absent {
           blockers.append("\(url): \(outcome.reason ?? "it names no release of \(minor)")")
         }
-      } else if source == .build, !sources.areDefault || minor == ArtifactSource.debianMinor {
+      } else if source == .build,
+        !sources.areDefault || minor == ArtifactSource.debianRelease.minor
+      {
         let version = try await builder(progress: progress).version()
         if version.minor == minor { return version }
       } else if case .bundle(let path) = source {
