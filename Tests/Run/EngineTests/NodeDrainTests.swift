@@ -270,6 +270,20 @@ import Values
     #expect(found == reason)
   }
 
+  @Test("only a server that has dry runs gets one", arguments: [("v1.11.5", 0), ("v1.13.0", 2)])
+  func dryRunsOfOldServers(release: String, expected: Int) async throws {
+    let server = Server(pods: [])
+    let client = SecureClient(base: "") { method, _, _ in
+      if method == "POST" { server.contents.withLock { $0.dryRuns += 1 } }
+      let version: JSONValue = ["gitVersion": .string(release)]
+      return SecureClient.Reply(status: 200, body: version.encoded)
+    }
+    let api = KubernetesAPI(client: client)
+    _ = try await api.refusal(toEvict: NodePod([:]))
+    _ = try await ControlPlaneActivityReader(api: api, limit: .seconds(600)).podError()
+    #expect(server.state.dryRuns == expected)
+  }
+
   @Test func aMissingPermissionIsNoReasonToWait() async {
     let client = SecureClient(base: "") { _, _, _ in
       let message = #"User "me" cannot create resource "pods/eviction" in API group"#

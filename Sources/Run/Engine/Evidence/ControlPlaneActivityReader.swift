@@ -16,6 +16,10 @@ struct ControlPlaneActivityReader: Sendable {
   ///
   /// A denial by an admission policy is not a fault, and returns nil.
   func podError() async throws -> String? {
+    let support: Response<Bool> = try await Response(within: limit) {
+      try await api.supportsDryRuns()
+    }
+    guard support.value == true else { return nil }
     let pod: JSONValue = [
       "apiVersion": "v1", "kind": "Pod", "metadata": ["generateName": "kubewright-status-"],
       "spec": [

@@ -121,8 +121,8 @@ extension ClusterClients {
       let doubtful = pods.filter {
         $0.moves && !$0.isCrashing && nodes.contains($0.node) && strict.contains($0.namespace)
       }
-      for pod in try await api.supportsDryRuns() ? doubtful.prefix(Self.mostDryRuns) : [] {
-        blocked[pod.title] = try await api.evict(pod, isDryRun: true)
+      for pod in doubtful.prefix(Self.mostDryRuns) {
+        blocked[pod.title] = try await api.refusal(toEvict: pod)
       }
       let free = Dictionary(
         room.filter { $0.0.ready && $0.0.isSchedulable && !ending.contains($0.0.name) }
@@ -156,6 +156,14 @@ extension KubernetesAPI {
   /// Whether the API server supports dry runs.
   func supportsDryRuns() async throws -> Bool {
     try await release().map { Catalog.standard.has(.serverDryRun, at: $0.minor) } ?? true
+  }
+
+  /// Returns why the pod cannot be evicted now, and leaves it running.
+  ///
+  /// A server without dry runs is not asked, because it could evict the pod.
+  func refusal(toEvict pod: NodePod) async throws -> String? {
+    guard try await supportsDryRuns() else { return nil }
+    return try await evict(pod, isDryRun: true)
   }
 
   /// Whether the operator has the permissions that a drain needs.

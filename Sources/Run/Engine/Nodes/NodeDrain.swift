@@ -138,7 +138,12 @@ struct NodeDrain: Sendable {
         overdue = pods.filter { $0.isOverdue(at: now) }.map(\.title)
         for pod in pods where !pod.isOverdue(at: now) {
           let remains: Bool = !pod.isLeaving && pinned.map(pod.needsNode) == true
-          let why: String? = pod.isLeaving ? nil : try await api.evict(pod, isDryRun: remains)
+          var why: String?
+          if remains {
+            why = try await api.refusal(toEvict: pod)
+          } else if !pod.isLeaving {
+            why = try await api.evict(pod)
+          }
           // A disruption budget does not protect a crashing pod.
           let isBroken: Bool = pod.isCrashing || isRebuild && !pod.isReady
           if let why, !isBroken, !tolerated.contains(pod.workload) {

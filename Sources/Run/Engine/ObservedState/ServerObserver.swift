@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Artifacts
+import Catalog
 import ClusterAPI
 import Facts
 import Findings
@@ -64,9 +65,8 @@ struct ServerObserver: Sendable {
   /// A denied permission alone does not count. An existing role may have been restricted on
   /// purpose, and no restart would change that.
   private func lacksBuiltInRoles(_ running: RunningCluster?) async throws -> Bool {
-    // Dry runs exist from Kubernetes 1.13 on.
     guard let server = running?.answeringServer, let release = running?.releases.values.min(),
-      release >= KubernetesVersion(1, 13, 0)
+      Catalog.standard.has(.serverDryRun, at: release.minor)
     else { return false }
     let needed: [Permission] = Permission.all(of: release, hasDNS: false)
     return try await unlessDown {

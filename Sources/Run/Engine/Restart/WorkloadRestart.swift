@@ -252,7 +252,7 @@ package struct WorkloadRestart: Sendable {
       guard let pod = pods.map(NodePod.init).first(where: { $0.isReady && !$0.isLeaving }) else {
         return nil
       }
-      return try await api.evict(pod, isDryRun: true)
+      return try await api.refusal(toEvict: pod)
     }
   }
 
