@@ -38,10 +38,20 @@ import Values
     #expect(unit.contains("--audit-log-maxsize=50 ") && unit.contains("--audit-log-maxbackup=2 "))
   }
 
+  @Test(arguments: [(12, true), (23, true), (24, false)])
+  func anOldKubeletCannotLowerItsOOMScore(minor: Int, isConfined: Bool) throws {
+    var fixture = Fixture.eos(KubernetesVersion(1, minor, 0))
+    fixture.supplied += ["cri-dockerd"]
+    let path: String = "\(Self.flash)/etc/systemd/system/kubelet.service"
+    let unit = try fixture.resources("veos-l1").text(path)
+    let lines: String = "\nOOMScoreAdjust=500\nCapabilityBoundingSet=~CAP_SYS_RESOURCE\n"
+    #expect(unit.contains("\nExecStart=") && unit.contains(lines) == isConfined)
+  }
+
   @Test func noServiceIsProtectedFromTheOOMKiller() throws {
     let texts = try Fixture.eos().resources("veos-b").files
       .map { String(decoding: $0.bytes, as: UTF8.self) }
-    #expect(texts.count { $0.contains("\nOOMScoreAdjust=500\n") } == 4)
+    #expect(texts.count { $0.contains("\nOOMScoreAdjust=500\n") } == 5)
     #expect(texts.count { $0.contains("\noomScoreAdj: 500\n") } == 2)
     #expect(!texts.contains { $0.contains("OOMScoreAdjust=-") })
   }

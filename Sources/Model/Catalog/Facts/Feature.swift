@@ -52,6 +52,8 @@ package enum Feature: String, Sendable, CaseIterable {
   case criV1
   /// The kubelet works on cgroup v2.
   case cgroupV2
+  /// The kubelet keeps the OOM score of its configuration; older ones reset it to -999 periodically.
+  case kubeletKeepsOOMScore
   /// On startup, the kubelet checks every 100 ms whether its node is Ready, for up to two minutes.
   case fastReadiness
   /// CRI-O reads files in /etc/crio/crio.conf.d; CRI-O's features depend on its own minor version.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 package import Facts
 package import Spec
 import Values
@@ -84,6 +85,16 @@ package enum SwitchLimits {
     fields.append(("containerLogMaxSize", "1Mi"))
     fields.append(("containerLogMaxFiles", 2))
     return .ordered(fields)
+  }
+
+  /// Returns the settings of the kubelet's unit that keep an old kubelet from lowering its OOM score.
+  ///
+  /// Without CAP_SYS_RESOURCE, no process can go below the score that systemd has set (proc(5)).
+  static func kubeletService(_ context: HostContext) -> [(key: String, value: String)] {
+    guard context.isEOS, !Catalog.standard.has(.kubeletKeepsOOMScore, at: context.minor) else {
+      return []
+    }
+    return [("OOMScoreAdjust", String(oomScore)), ("CapabilityBoundingSet", "~CAP_SYS_RESOURCE")]
   }
 
   /// Returns the limits of the audit log; the defaults of the spec would take 1.1 GiB of flash.

@@ -115,6 +115,7 @@ package enum Kubelet: Component {
     // Services such as zramswap turn swap on at each boot, and the kubelet would not start.
     let swapOff: [(key: String, value: String)] =
       context.host.system.swap == .keep ? [] : [("ExecStartPre", "-/sbin/swapoff -a")]
+    let ofHost: [(key: String, value: String)] = swapOff + SwitchLimits.kubeletService(context)
     return UnitFile(
       name: "\(name).service",
       description: "Kubernetes node agent",
@@ -124,7 +125,7 @@ package enum Kubelet: Component {
       // Pods keep running when the kubelet restarts.
       service: [("KillMode", "process")] + UnitFile.alwaysRestarted
         + [("LimitNOFILE", "65536"), ("CPUAccounting", "true"), ("MemoryAccounting", "true")]
-        + swapOff
+        + ofHost
     )
   }
 
