@@ -54,6 +54,13 @@ struct InstanceMetadataTests {
     }
   }
 
+  @Test(arguments: [true, false])
+  func findsOutWhetherTokensAreRequired(isRequired: Bool) async throws {
+    let exchange = Self.exchange(isRequired ? .version2 : .version1)
+    let found: Bool = try await InstanceMetadata(system: .test(exchange: exchange)).requiresTokens()
+    #expect(found == isRequired)
+  }
+
   struct Case: Sendable, CustomTestStringConvertible {
     let name: String
     let mood: Behavior

@@ -72,6 +72,16 @@ extension BadFile {
       ]
     ),
     edited(
+      "an EC2 endpoint that the kubelet cannot use",
+      [
+        ("v1.30.4", "v1.13.4"),
+        ("production}", "production, endpoints: {ec2: \"https://ec2.example\"}}"),
+      ],
+      [
+        "c.yaml:7:49: error: spec.controlPlane.eks.endpoints.ec2: the kubelet of Kubernetes 1.13 can use only the region's EC2 endpoint: remove this key, or use 1.14 or later"
+      ]
+    ),
+    edited(
       "a cloud provider that the kubelet does not have, and a key for a certificate",
       [
         (

@@ -56,6 +56,17 @@ private let key: String = "kubernetes.io/cluster/prod"
     )
   }
 
+  @Test(arguments: [(17, true, true), (17, false, false), (18, true, false)])
+  func anOldKubeletNeedsIMDSv1(minor: Int, requiresTokens: Bool, isRefused: Bool) throws {
+    var cluster = cluster()
+    cluster.kubernetes.version = KubernetesVersion(1, minor, 0)
+    var instance = try #require(facts().instance)
+    instance.requiresTokens = requiresTokens
+    let remedy: String = "--instance-id i-01 --http-tokens optional"
+    let found: Failure? = EKSChecks.tokenFault(of: "w1", instance, in: cluster)
+    #expect((found?.description.contains(remedy) == true) == isRefused)
+  }
+
   // MARK: Roles
 
   struct Profile: Sendable, CustomTestStringConvertible {

@@ -121,6 +121,16 @@ package actor InstanceMetadata {
     }
   }
 
+  /// Whether the service refuses a request without a token, as it does with `--http-tokens required`.
+  /// - Throws: `Failure` (`unreachable`) if it does not answer.
+  package func requiresTokens() async throws -> Bool {
+    do {
+      return try await send(HTTPRequest("GET", endpoint, path: "/latest/meta-data/")).status == 401
+    } catch let error as ExchangeError {
+      throw absent(error.description)
+    }
+  }
+
   private func attempt(_ path: String) async throws -> Attempt {
     if let failed = try await openSession() { return failed }
     do {

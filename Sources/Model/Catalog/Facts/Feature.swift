@@ -101,6 +101,10 @@ package enum Feature: String, Sendable, CaseIterable {
   case kubeletECRCredentials
   /// Kubernetes includes the cloud provider for AWS.
   case cloudProviderAWS
+  /// The in-tree cloud provider for AWS takes other endpoints than the region's (ServiceOverride).
+  case cloudProviderEndpoints
+  /// The in-tree cloud provider for AWS reads instance metadata with tokens (IMDSv2).
+  case cloudProviderMetadataTokens
   /// The kubelet mounts shareable volumes with the SELinux label of one pod.
   case seLinuxMount
   /// kube-proxy ignores services with the label service.kubernetes.io/service-proxy-name.

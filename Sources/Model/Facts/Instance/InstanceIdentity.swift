@@ -26,6 +26,8 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
   package var showsTags: Bool?
   /// The IAM instance profile; nil if it was not requested.
   package var profile: InstanceProfile?
+  /// Whether instance metadata refuses requests without a token; nil if it was not asked.
+  package var requiresTokens: Bool?
 
   package init(
     id: String,

@@ -6,12 +6,16 @@ import Values
 /// Rules for the control plane: our own, or that of EKS.
 enum ControlPlaneRules {
   static let all = [
-    endpointOfEKS, hosts, workers, foreignKeys, cloudProvider, hybridNodes, rolesAnywhere,
+    endpointOfEKS, hosts, workers, foreignKeys, cloudProvider, ec2Endpoint, hybridNodes,
+    rolesAnywhere,
   ]
 
   private static let lastInTree =
     Catalog.standard.minors.last { Catalog.standard.has(.cloudProviderAWS, at: $0) }?.description
     ?? "none"
+
+  private static let firstWithEndpoints: String =
+    Catalog.standard.record(of: .cloudProviderEndpoints)?.first?.description ?? "none"
 
   /// The keys that have an effect only on our own control plane.
   static let ownKeys =
@@ -152,6 +156,23 @@ enum ControlPlaneRules {
       path,
       "the kubelet of Kubernetes \(minor) has no in-tree cloud provider: \(lastInTree) is the last with one",
       allowed: [EKSSpec.CloudProvider.external.rawValue]
+    )
+  }
+
+  private static let ec2Endpoint = SpecRule(
+    "With the cloud provider in-tree, `eks.endpoints.ec2` needs Kubernetes \(firstWithEndpoints)."
+  ) { spec, context in
+    let path = eks["endpoints"]["ec2"]
+    let minor = spec.kubernetes.version.minor
+    guard let settings = spec.controlPlane.eks, settings.endpoints.ec2 != nil,
+      settings.hybrid == nil, settings.cloudProvider != .external,
+      !Catalog.standard.has(.cloudProviderEndpoints, at: minor),
+      context.isSound(path), context.isSound(version)
+    else { return }
+    context.error(
+      path,
+      "the kubelet of Kubernetes \(minor) can use only the region's EC2 endpoint: remove this key, "
+        + "or use \(firstWithEndpoints) or later"
     )
   }
 

@@ -97,10 +97,36 @@ package enum EKSChecks {
       )
     }
     faults += missing
+    if let fault = tokenFault(of: host.name, instance, in: cluster) { faults.append(fault) }
     if !eks.bringsItsOwnCredentials, let fault = profileFault(of: host.name, instance) {
       faults.append(fault)
     }
     return faults
+  }
+
+  /// Returns an error if the kubelet could not read the instance's metadata.
+  package static func tokenFault(
+    of host: String,
+    _ instance: InstanceIdentity,
+    in cluster: ClusterSpec
+  ) -> Failure? {
+    let minor: Minor = cluster.kubernetes.version.minor
+    guard instance.requiresTokens == true,
+      cluster.controlPlane.eks?.readsMetadataWithoutTokens(at: minor) == true
+    else { return nil }
+    let first: Minor? = Catalog.standard.record(of: .cloudProviderMetadataTokens)?.first
+    let allow: [String] = [
+      "aws", "ec2", "modify-instance-metadata-options", "--instance-id", instance.id,
+      "--http-tokens", "optional", "--region", instance.region,
+    ]
+    return Failure(
+      .preflight,
+      host: host,
+      "its instance requires IMDSv2, so the kubelet of Kubernetes \(minor) would not start",
+      why: "the kubelet's cloud provider reads instance metadata without tokens",
+      remedy: "use Kubernetes \(first?.description ?? "") or later, or allow IMDSv1:\n"
+        + Shell.command(allow)
+    )
   }
 
   private static func missingCLI(
@@ -261,6 +287,11 @@ package enum EKSChecks {
 }
 
 extension EKSSpec {
+  /// Whether kubelets of `minor` need version 1 of the instance metadata service.
+  package func readsMetadataWithoutTokens(at minor: Minor) -> Bool {
+    cloudProvider != .external && !Catalog.standard.has(.cloudProviderMetadataTokens, at: minor)
+  }
+
   /// Whether the user's own credential plugin gets the tokens, with credentials that Kubewright
   /// does not know.
   fileprivate var bringsItsOwnCredentials: Bool {

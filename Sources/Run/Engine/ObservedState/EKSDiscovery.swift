@@ -3,6 +3,7 @@
 package import AWS
 package import Components
 package import Facts
+import Planner
 package import Spec
 import Transport
 import Values
@@ -148,7 +149,9 @@ extension Fleet.Member {
   /// The metadata service is reachable only from the instance, so a remote host needs an SSH
   /// forward. The service gives the instance's credentials to any caller, so other local users must
   /// not reach the forward.
-  func addInstance(to probe: inout ProbeResult, _ eks: EKSSpec) async throws {
+  func addInstance(to probe: inout ProbeResult, _ eks: EKSSpec, at minor: Minor) async throws {
+    // AWS counts requests without a token for audits, so send one only where the kubelet will.
+    let asksWithoutToken: Bool = eks.readsMetadataWithoutTokens(at: minor)
     do {
       var options = AWSContext.Options()
       options.metadata.allowsVersion1 = eks.instanceMetadata == .any
@@ -156,7 +159,10 @@ extension Fleet.Member {
       // The local AWS environment variables do not apply to a remote host's metadata service.
       let environment = options.socket == nil ? ProcessInfo.processInfo.environment : [:]
       probe.facts.instance = try await AWSContext.with(options, environment: environment) {
-        try await InstanceIdentity($0.metadata)
+        (aws: AWSContext) async throws -> InstanceIdentity in
+        var instance: InstanceIdentity = try await InstanceIdentity(aws.metadata)
+        if asksWithoutToken { instance.requiresTokens = try await aws.metadata.requiresTokens() }
+        return instance
       }
     } catch let failure as Failure {
       probe.instanceProblem = [failure.what, failure.why].compactMap(\.self)

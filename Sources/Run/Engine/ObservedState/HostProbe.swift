@@ -145,7 +145,7 @@ package struct HostProbe: Sendable {
       probe.facts.tokenKey = nil
     }
     if let eks = cluster.controlPlane.eks, eks.hybrid == nil {
-      try await member.addInstance(to: &probe, eks)
+      try await member.addInstance(to: &probe, eks, at: cluster.kubernetes.version.minor)
     }
     try await addProviderID(of: member, to: &probe)
     // Any host may be registered in AWS Systems Manager, but that ID is the node name only for
