@@ -139,6 +139,7 @@ extension Planner {
     plan.warnings = MachineChecks.warnings(observedState) + observedState.warnings
     plan.warnings += observedState.goneMemberWarnings
     plan.warnings += NewPortLimits.warnings(observedState) + SwitchChecks.warnings(observedState)
+    plan.warnings += AddonImageChecks.warnings(observedState)
     for host in etcd?.unhealthy ?? [] {
       plan.warnings.append("etcd is not healthy on \(host): run `kubewright status`")
     }
