@@ -43,6 +43,8 @@ package struct Change: Sendable, Equatable, Encodable {
   package var changesPodLimit: Bool = false
   /// Whether the change ends all pods of the node.
   package var endsPods: Bool = false
+  /// Whether the change restarts a container runtime that may stop its containers.
+  package var stopsContainers: Bool = false
   /// Whether the service starts after the run has discarded the state of its node.
   package var isRebuild: Bool = false
 

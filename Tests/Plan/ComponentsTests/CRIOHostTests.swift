@@ -36,6 +36,17 @@ import Values
     #expect(text.contains("default_runtime = \"runc\"") == isRunc)
   }
 
+  @Test(arguments: CRIOSource.allCases)
+  func containersOutliveARestart(source: CRIOSource) throws {
+    let resources = try Fixture.crio(Minor(1, 34), source: source, handlers: []).resources("gamma")
+    let files = resources.filter {
+      $0.resource.id.name.hasPrefix("/etc/systemd/system/crio.service")
+        && resources.text($0.resource.id.name).contains("\nKillMode=process\n")
+    }
+    // An existing node loads the drop-in in an earlier stage than any restart.
+    #expect(files.map(\.stage) == [source == .host ? .workers : .prepare])
+  }
+
   @Test(arguments: [(27, false), (28, true), (37, true)])
   func loadedImagesArePinned(minor: Int, isPinned: Bool) throws {
     let text = try Fixture.crio(Minor(1, minor), handlers: []).resources("gamma")

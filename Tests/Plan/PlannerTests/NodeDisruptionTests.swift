@@ -66,6 +66,19 @@ struct NodeDisruptionTests {
     )
   }
 
+  @Test(arguments: [true, false])
+  func dockerWithTheHostsOwnSettingsRestartsAfterADrain(hasOurs: Bool) {
+    func node(proxy: String) -> [StagedResource] {
+      let paths = ["/etc/proxy.conf"] + (hasOurs ? ["/etc/docker/daemon.json"] : [])
+      let files = paths.map { File(path: $0, text: proxy, reason: "") }
+      let unit = Unit(name: "docker.service", dependsOn: files.map(\.id), reason: "")
+      return (files.map(Resource.file) + [.unit(unit)]).map { StagedResource(.workers, $0) }
+        + Self.node()
+    }
+    let hosts = Self.stages(from: node(proxy: "a"), to: node(proxy: "b")).flatMap(\.hosts)
+    #expect(hosts.map { $0.disruptions.contains(.runtimeRestart) } == [!hasOurs, !hasOurs])
+  }
+
   private static let pinned = "cpuManagerPolicy: \"static\"\n"
   private static let numa = "memoryManagerPolicy: \"Static\"\nreservedMemory:\n  - numaNode: "
 

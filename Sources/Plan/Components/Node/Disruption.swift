@@ -18,6 +18,8 @@ package enum Disruption: Sendable {
   case staticPods
   /// The container runtime restarts all containers.
   case runtimeMinor
+  /// Docker restarts with the host's own settings, which may lack `live-restore`.
+  case runtimeRestart
   /// Upstream containerd replaces the host's containerd.
   case runtimeSource
   /// The kubelet assigns CPUs, memory or cgroups to pods in another way.
@@ -40,8 +42,11 @@ package enum Disruption: Sendable {
 
 extension Change {
   package var disruptions: [Disruption] {
-    (staleState == nil ? [] : [.resourceManagers]) + (changesPodLimit ? [.podLimit] : [])
-      + (isRebuild ? [.rebuild] : []) + (endsPods ? [.storage] : []) + ofResource
+    let marks: [(isSet: Bool, effect: Disruption)] = [
+      (staleState != nil, .resourceManagers), (changesPodLimit, .podLimit), (isRebuild, .rebuild),
+      (endsPods, .storage), (stopsContainers, .runtimeRestart),
+    ]
+    return marks.filter(\.isSet).map(\.effect) + ofResource
   }
 
   private var ofResource: [Disruption] {

@@ -36,8 +36,9 @@ package enum CRIO: Component {
         reason: "CRI-O runs, now and after a reboot."
       )
     )
-    return (directories + CRIOPackages.selinuxPolicy(context) + skopeo + delivered.archives)
-      .staged(.prepare)
+    let prepared: [Resource] =
+      directories + CRIOFiles.killMode(context) + CRIOPackages.selinuxPolicy(context) + skopeo
+    return (prepared + delivered.archives).staged(.prepare)
       // The repository changes only in the workers stage, so that not even a package update outside
       // Kubewright moves CRI-O to another minor before the kubelet.
       + (repository + packages + CRIOFiles.absences + files + registries.resources

@@ -123,6 +123,27 @@ package enum CRIOFiles {
     ]
   }
 
+  /// Returns the drop-in with which containers outlive a restart of a packaged CRI-O.
+  ///
+  /// With the driver cgroupfs, each conmon and shim stays in CRI-O's cgroup, and the packaged unit
+  /// has no `KillMode`. The unit does not depend on this file: systemd must have loaded it before
+  /// the next restart, and needs no restart to do so.
+  ///
+  /// Source: cri-o internal/config/cgmgr/cgroupfs_linux.go, applyWorkloadSettings; cri-o/packaging
+  /// templates/latest/cri-o/bundle/crio.service.
+  static func killMode(_ context: HostContext) -> [Resource] {
+    guard context.crio.source != .host else { return [] }
+    return [
+      .file(
+        File(
+          path: "\(UnitFile.directory)/\(CRIO.unit).d/80-kubewright-pods.conf",
+          text: "# Written by kubewright.\n[Service]\nKillMode=process\n",
+          reason: "Containers and their logs continue when CRI-O restarts."
+        )
+      )
+    ]
+  }
+
   /// Returns a unit file if the host provides CRI-O itself; packages come with their own unit.
   private static func unit(_ context: HostContext) -> [Resource] {
     guard context.crio.source == .host else { return [] }

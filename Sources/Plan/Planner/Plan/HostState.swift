@@ -107,6 +107,16 @@ extension HostState {
     }
     markStaleKubeletState(policies, isEdited: editsManagers)
     markPodLimit(running: podLimit, manifest)
+    markDockerRestart()
+  }
+
+  /// Only Kubewright's own settings are known to have `live-restore`.
+  private mutating func markDockerRestart() {
+    let unit = ResourceID(kind: Unit.kind, name: RuntimeEngine.docker.unit)
+    guard let index = changes.firstIndex(where: { $0.id == unit && $0.action == .restart }),
+      observed[Planner.kubeletUnit]?.exists == true, file("/docker/daemon.json") == nil
+    else { return }
+    changes[index].stopsContainers = true
   }
 
   /// Returns a file's current and desired contents; nil if either is unknown.

@@ -30,7 +30,7 @@ package struct DrainSteps {
   {
     let reasons: [(Disruption, Drain.Reason)] = [
       (.lostRole, .lostRole), (.rebuild, .rebuild), (.podLimit, .restart),
-      (.cgroupDriver, .restart), (.storage, .restart),
+      (.cgroupDriver, .restart), (.storage, .restart), (.runtimeRestart, .restart),
       (.runtimeSource, .restart), (.resourceManagers, .restart), (.sandbox, .restart),
       (.kubeletRelease, .upgrade(release.minor)),
     ]
