@@ -16,7 +16,7 @@ package enum DesiredState {
     APIServer.self, AppArmor.self,
     ControllerManager.self, Scheduler.self, LocalLoadBalancer.self, PodFootprint.self,
     VPCNetwork.self, EKSPodSettings.self, UnmanagedInterfaces.self,
-    Handlers.self, Containerd.self,
+    RuntimePrograms.self, Handlers.self, Containerd.self,
     CRIO.self, Docker.self, InstalledPodNetwork.self, Firewalld.self, Kubelet.self,
     PreloadedImages.self, PodRoutes.self, VirtualIP.self, KubeProxy.self, KubeRouter.self,
     Crictl.self, MaintenanceService.self, MemberCredentials.self,

@@ -17,6 +17,7 @@ package indirect enum Resource: Sendable, Equatable {
   case binary(Binary)
   case unpacked(UnpackedArchive)
   case requiredBinary(RequiredBinary)
+  case programs(PackagedPrograms)
   case user(SystemUser)
   case authorizedKey(AuthorizedKey)
   case swap(SwapOff)
@@ -47,6 +48,7 @@ package indirect enum Resource: Sendable, Equatable {
     case .binary(let value): value
     case .unpacked(let value): value
     case .requiredBinary(let value): value
+    case .programs(let value): value
     case .user(let value): value
     case .authorizedKey(let value): value
     case .swap(let value): value

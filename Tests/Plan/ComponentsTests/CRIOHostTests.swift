@@ -36,6 +36,12 @@ import Values
     #expect(text.contains("default_runtime = \"runc\"") == isRunc)
   }
 
+  @Test func centOS7GetsRuncFromAnyMirror() throws {
+    var fixture = Fixture.crio(Minor(1, 34), handlers: [])
+    fixture.facts = try RecordedHost.centOS7.facts()
+    #expect(try fixture.resources("gamma").text(Probe.crioRuntime).contains("= \"runc\""))
+  }
+
   @Test(arguments: CRIOSource.allCases)
   func containersOutliveARestart(source: CRIOSource) throws {
     let resources = try Fixture.crio(Minor(1, 34), source: source, handlers: []).resources("gamma")

@@ -142,6 +142,8 @@ import Values
     fixture.cluster.hosts[2].runtime.crio?.registries = wanted
     let resources = try fixture.resources("gamma")
     let main = resources.text("/etc/containers/registries.conf")
+    // From 1.37 on, CRI-O does not start with the file of CentOS 7.
+    #expect(main.isEmpty == (minor <= Minor(1, 14) || (18...36).contains(minor.minor)))
     // It must sort after the file of the project's packages.
     let directory = "/etc/containers/registries.conf.d/"
     let later = resources.files.map(\.path).first {

@@ -166,6 +166,7 @@ import Values
     case .binary(let binary): detail = " \(binary.mode) from \(binary.source)"
     case .unpacked(let unpacked): detail = " from \(unpacked.archive)"
     case .requiredBinary: detail = " is required"
+    case .programs(let called): detail = " \(called.programs.joined(separator: " "))"
     case .user(let user):
       detail = " home \(user.home)" + (user.uid.map { " number \($0)" } ?? "")
     case .authorizedKey(let key): detail = " \(key.line)"

@@ -100,13 +100,14 @@ struct RPMRepository {
 
     # The places of CRI-O 1.11's own package, but for what it has below /usr.
     crio() {
-      package cri-o "$1" "$2" <<EOF
+      package cri-o "$1" "$2" 'AutoReq: no' <<EOF
     %install
     mkdir -p %{buildroot}/etc/crio %{buildroot}/etc/cni/net.d
     mkdir -p %{buildroot}/usr/local/bin %{buildroot}/usr/local/lib/systemd/system
     echo '# of the package, $1' >%{buildroot}/etc/crio/crio.conf
     echo '{"name": "crio-bridge"}' >%{buildroot}/etc/cni/net.d/100-crio-bridge.conf
     echo '#!/bin/sh' >%{buildroot}/usr/local/bin/crio
+    chmod 0755 %{buildroot}/usr/local/bin/crio
     echo '[Service]' >%{buildroot}/usr/local/lib/systemd/system/crio.service
     %files
     %dir /etc/crio

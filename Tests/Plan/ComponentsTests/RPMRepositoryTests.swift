@@ -118,6 +118,35 @@ import Values
     #expect(notes.contains { $0.hasPrefix("iptables stays, because others need it: iptables is") })
   }
 
+  @Test(arguments: [PackageManager.dnf, .zypper])
+  func aLostProgramIsReinstalled(_ manager: PackageManager) async throws {
+    let repository = try await RPMRepository.made.value
+    let sandbox = try await Sandbox()
+    try await repository.prepare(sandbox)
+    try await repository.publish("crio", in: sandbox)
+    // The sandbox's /usr is read-only, except for /usr/local.
+    try sandbox.write(
+      "#!/bin/sh\n[ \"$1\" != -qf ] || set -- -qf --qf '%{NAME}\\n' \"/usr/local/bin/${4##*/}\"\n"
+        + "exec /usr/bin/rpm \"$@\"\n",
+      to: "/stub/rpm",
+      mode: 0o755
+    )
+    let programs = PackagedPrograms(
+      name: "crio",
+      manager: manager.rawValue,
+      programs: ["/usr/local/bin/crio", "unused"],
+      reason: "a test"
+    )
+    let desired = try Self.resources(repository, by: manager) + [.programs(programs)]
+    try await sandbox.converge(desired)
+    #expect(try await sandbox.run("rm /usr/local/bin/crio\n").exitCode == 0)
+    let changes = try await sandbox.changes(for: desired)
+    #expect(changes.map(\.summary) == ["reinstall the packages of /usr/local/bin/crio (cri-o)"])
+    try await sandbox.converge(desired)
+    #expect(sandbox.exists("/local/bin/crio"))
+    #expect(try await sandbox.reset().exitCode == 0)
+  }
+
   @Test(arguments: [false, true])
   func aReplacedKeyLeavesUnlessTheHostHadIt(hadIt: Bool) async throws {
     let repository = try await RPMRepository.made.value

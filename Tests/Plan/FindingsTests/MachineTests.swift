@@ -178,6 +178,29 @@ struct MachineTests {
   }
 
   @Test(.needsLinux, .needsPackages, arguments: shells)
+  func theLostFilesOfHandlersCount(shell: [String]) async throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let script: String = #"""
+      home=$(pwd -P); limit=60
+      for name in whole damaged; do
+        mkdir $name; : >$name/.kubewright-archive; echo 'f kernel' >$name/.kubewright-files
+      done
+      echo a >whole/kernel
+      for name in whole damaged gone; do echo "unpacked:$home/$name"; done >manifest
+      try_handlers /bin/sh "$home/shim"
+      """#
+    let output: String = try await Command.run(
+      shell + ["-c", Self.functions + "cd \(Shell.quote(scratch.path))\n" + script]
+    ).output
+    let found: [HostProbes.Program] = HostSample(output, during: 0...0).probes.programs
+    #expect(
+      found.map { $0.file.split(separator: "/").last } == ["shim", "kernel", ".kubewright-archive"]
+    )
+    #expect(found.map(\.origin) == [.owner, .kubewright, .kubewright])
+  }
+
+  @Test(.needsLinux, .needsPackages, arguments: shells)
   func onlyAnInstalledProgramThatCannotBeExecutedCounts(shell: [String]) async throws {
     let scratch = try Scratch()
     defer { scratch.remove() }

@@ -24,7 +24,10 @@ import Values
     )
     var facts = HostFacts(
       hostname: "a",
-      tools: ["crio": "/usr/bin/crio", "conmon": "/usr/bin/conmon", "crun": "/usr/bin/crun"],
+      tools: [
+        "crio": "/usr/bin/crio", "conmon": "/usr/bin/conmon", "crun": "/usr/bin/crun",
+        "pinns": "/usr/bin/pinns",
+      ],
       paths: ["/dev/kvm"],
       virtualization: "vmx"
     )
@@ -88,6 +91,27 @@ import Values
     }
     #expect(reasons(.amd64) == [])
     #expect(reasons(.arm64) == ["it is not published for arm64 with Linux 3.10.0-1160.el7"])
+  }
+
+  @Test(arguments: [(20, 0), (21, 1)])
+  func aHostsOwnCRIONeedsPinns(minor: Int, faults: Int) {
+    let runtime = RuntimeSpec(engine: .crio, crio: CRIOSpec(source: .host))
+    let found = Self.faults(runtime, at: minor) { $0.tools["pinns"] = nil }
+    #expect(found.filter { $0.what == "has no pinns in PATH" }.count == faults)
+  }
+
+  @Test(arguments: [
+    ("3.10.0-693.21.1.el7.x86_64", "/dev/kvm", 1), ("3.10.0-862.14.4.el7.x86_64", "/dev/kvm", 0),
+    ("3.10.0-1160.el7.x86_64", "/dev/kvm", 0), ("5.4.278-1.el7.elrepo.x86_64", "/dev/kvm", 0),
+    // A node that runs pods has shown that its runc works.
+    ("3.10.0-693.el7.x86_64", "/var/lib/kubelet/pods", 0),
+  ])
+  func runcNeedsTheKernelOfCentOS75(kernel: String, path: String, faults: Int) {
+    let found = Self.faults(RuntimeSpec(engine: .crio), at: 31) { facts in
+      facts.kernel = kernel
+      facts.paths = [path]
+    }
+    #expect(found.filter { $0.remedy?.contains("yum update kernel") == true }.count == faults)
   }
 
   private static let gvisor = [HandlerSpec(name: "a", type: .gvisor)]

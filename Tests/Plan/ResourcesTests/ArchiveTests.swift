@@ -23,7 +23,9 @@ import Values
       echo "$2" >"opt/demo/bin/$3"
       chmod 0755 "opt/demo/bin/$3"
       ln -s "bin/$3" "opt/demo/$2"
-      tar -cf - --owner=1234 "./opt/demo/bin/$3" "./opt/demo/$2" | "$4" -q >"archive.$4"
+      echo kernel >"opt/demo/a kernel"
+      tar -cf - --owner=1234 "./opt/demo/bin/$3" "./opt/demo/$2" "./opt/demo/a kernel" \\
+        | "$4" -q >"archive.$4"
       ln -sf "$(command -v "$4")" "../busybox/$4"
       """
     let result = try await Command.run(["sh", "-c", script, "pack", sandbox.root, text, shim, tool])
@@ -59,6 +61,20 @@ import Values
     #expect(sandbox.text(of: "/opt/demo/new") == "new\n" && !sandbox.exists("/opt/demo/old"))
     #expect(try await sandbox.reset().exitCode == 0)
     #expect(try await sandbox.snapshot() == before)
+  }
+
+  @Test(
+    arguments: Userland.allCases,
+    ["rm 'a kernel'", ": >'a kernel'", "rm old", "chmod -x bin/shim", "rm .kubewright-files"]
+  )
+  func repairsAnyLostFile(_ userland: Userland, _ damage: String) async throws {
+    let sandbox = try await Sandbox(userland)
+    let desired = try await Self.pack("old", in: sandbox)
+    try await sandbox.converge(desired)
+    #expect(try await sandbox.run("cd /opt/demo && \(damage)").exitCode == 0)
+    #expect(try await sandbox.converge(desired).map(\.action) == [.create])
+    #expect(sandbox.text(of: "/opt/demo/a kernel") == "kernel\n")
+    #expect(try await sandbox.changes(for: desired).isEmpty)
   }
 
   @Test(arguments: Userland.allCases, [true, false])

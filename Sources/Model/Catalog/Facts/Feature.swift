@@ -68,6 +68,10 @@ package enum Feature: String, Sendable, CaseIterable {
   case crioSearchRegistries
   /// CRI-O reads files in /etc/containers/registries.conf.d.
   case crioRegistriesDropIns
+  /// CRI-O accepts a registries.conf in the first format, with the table `registries.search`.
+  case crioFirstRegistriesFormat
+  /// CRI-O does not start without the program pinns.
+  case crioPinns
   /// CRI-O keeps its images when its minor version changes.
   case crioKeepsImages
   /// CRI-O applies changes to its pinned images on reload, without a restart.

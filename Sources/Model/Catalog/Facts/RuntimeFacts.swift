@@ -30,6 +30,12 @@ extension Catalog {
   /// #560 and #4218.
   package static let lastKernelForLegacyKata = Minor(3, 10)
 
+  /// The oldest build of RHEL 7's kernel, that of 7.5, on which runc is known to start containers.
+  ///
+  /// Since CVE-2019-5736, runc runs from a sealed copy of itself.
+  /// Source: rancher/runc-cve issues 10 and 15; docker/for-linux issue 595.
+  package static let oldestRHEL7KernelForRunc: Int = 862
+
   /// Returns the last minor that Kubernetes tests with `kernel`; nil if that is the newest minor,
   /// or if there is none.
   package func lastMinor(testedWith kernel: Minor) -> Minor? {

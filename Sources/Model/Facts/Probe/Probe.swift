@@ -26,7 +26,7 @@ package enum Probe {
     "ipset", "ipvsadm", "ip", "ss", "socat", "ethtool", "modprobe", "mount", "runc", "crun",
     "containerd", "ctr", "conmon", "crio", "docker", "dockerd", "kubelet", "etcd", "curl", "wget",
     "sudo", "useradd", "swapoff", "openssl", "journalctl", "systemctl", "firewall-cmd", "ufw",
-    "FastCli", "mke2fs", "bridge", "groupadd", "aws", "containerd-shim-kata-v2",
+    "FastCli", "mke2fs", "bridge", "groupadd", "aws", "containerd-shim-kata-v2", "pinns",
   ]
 
   /// The paths to look for; they show the type and capabilities of the host.

@@ -60,7 +60,7 @@ package enum CRIOFiles {
             reason: "crictl connects to CRI-O by default."
           )
         ),
-      ] + registries(context) + unit(context) + (try runc(context))
+      ] + registries(context) + mainRegistries(context) + unit(context) + (try runc(context))
   }
 
   /// Returns the drop-in that selects the packaged runc on cgroup v1, for which crun is deprecated.
@@ -70,8 +70,12 @@ package enum CRIOFiles {
   /// Source: cri-o/packaging templates/latest/cri-o/bundle/10-crio.conf; cri-o/cri-o#6581.
   private static func runc(_ context: HostContext) throws -> [Resource] {
     let paths = context.facts.paths
+    // Only the project has such packages for RHEL 7, so any mirror has the project's layout.
+    let isProjects: Bool =
+      context.crio.followsMinor
+      || context.crio.source == .repository && context.facts.rhel7KernelBuild != nil
     let isBetter =
-      context.facts.cgroup != .v2 && context.crio.followsMinor
+      context.facts.cgroup != .v2 && isProjects
       && !Catalog.standard.fact(.crioRepository, at: context.crioMinor).isEmpty
     guard paths.contains(Probe.crioRuntime) || isBetter && !paths.contains("\(Layout.kubelet)/pods")
     else { return [] }
@@ -118,6 +122,24 @@ package enum CRIOFiles {
           path: path,
           text: text.text + CRIORegistries(context).inMainFile,
           reason: "The registries of images whose name has none."
+        )
+      )
+    ]
+  }
+
+  /// Returns a replacement for the registries.conf that skopeo's packages bring on hosts with yum.
+  ///
+  /// That file has the first format, with which newer releases of CRI-O do not start.
+  private static func mainRegistries(_ context: HostContext) -> [Resource] {
+    guard context.facts.packageManager == .yum || context.facts.rhel7KernelBuild != nil,
+      !Catalog.standard.has(.crioFirstRegistriesFormat, at: context.crioMinor)
+    else { return [] }
+    return [
+      .file(
+        File(
+          path: "/etc/containers/registries.conf",
+          text: "# Written by kubewright.\n# The settings are in registries.conf.d.\n",
+          reason: "CRI-O rejects the format of the distribution's file."
         )
       )
     ]

@@ -28,9 +28,18 @@ struct HostProbes: Sendable {
     let name: String
     /// The program's own file, or a library.
     let file: String
-    /// nil if Kubewright has installed the file.
-    let package: String?
+    let origin: Origin
     let error: String
+
+    var package: String? { if case .package(let name) = origin { name } else { nil } }
+  }
+
+  /// Who has installed a file.
+  enum Origin: Sendable, Equatable {
+    case kubewright
+    case package(String)
+    /// The host's owner, for a handler that names the file.
+    case owner
   }
 
   /// The syncs that took etcd over a second.
@@ -73,10 +82,9 @@ struct HostProbes: Sendable {
     case ("dead-mount", 4...):
       mounts.append(Mount(point: words[0], type: words[1], source: words[2], error: text(from: 3)))
     case ("unrunnable", 4...):
-      let package: String? = words[2] == "-" ? nil : words[2]
-      programs.append(
-        Program(name: words[0], file: words[1], package: package, error: text(from: 3))
-      )
+      let marks: [String: Origin] = ["-": .kubewright, "+": .owner]
+      let origin: Origin = marks[words[2]] ?? .package(words[2])
+      programs.append(Program(name: words[0], file: words[1], origin: origin, error: text(from: 3)))
     case ("slow-syncs", 4):
       let all: [Int] = words.map { Int($0) ?? 0 }
       slowSyncs[all[0]] = SlowSyncs(count: all[1], totalSeconds: all[2], longestSeconds: all[3])

@@ -9,7 +9,7 @@ extension HostSample {
   private static let home: String = "home=/var/lib/kubewright\n"
   private static let functions: String =
     home + Shell.library(PackageResources.sample_sh) + "\n"
-    + Shell.library(PackageResources.probes_sh)
+    + RuntimePrograms.functions + "\n" + Shell.library(PackageResources.probes_sh)
 
   private static func directories(of host: HostSpec) -> [String] {
     let engine: String = host.runtime.engine == .crio ? "containers" : host.runtime.engine.rawValue
@@ -51,7 +51,11 @@ extension HostSample {
     if host.roles.contains(.worker) {
       programs +=
         ["mount", "umount", "iptables", "iptables-save", "iptables-restore"]
-        + (host.runtime.engine == .crio ? [] : ["runc", "containerd-shim-runc-v2"])
+        + RuntimePrograms.packaged(on: host)
+      if !host.runtime.handlers.isEmpty {
+        let named: [String] = host.runtime.handlers.compactMap(\.runtime)
+        others.append(Shell.command(["attempt", "handlers", "try_handlers"] + named))
+      }
       others += ["try_mounts"] + (host.runtime.engine == .containerd ? ["sandbox_image"] : [])
       if cluster.manages(.podNetwork) {
         others += cluster.network.podCIDRs.all.map { "pod_routes \($0)" } + ["sandboxes"]

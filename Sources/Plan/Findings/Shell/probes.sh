@@ -1,6 +1,7 @@
 # shellcheck shell=sh disable=SC2154 # the caller sets $limit, a timeout in seconds, and $home, Kubewright's directory
 # SPDX-License-Identifier: Apache-2.0
-# Tries what starting and ending a pod depends on, and prints what fails. It needs the functions of sample.sh.
+# Tries what starting and ending a pod depends on, and prints what fails. It needs the functions of sample.sh,
+# observe-programs.sh and observe-archives.sh.
 
 # find_stuck: sets $stuck to the keys of the probes that an earlier run had to leave behind.
 find_stuck() {
@@ -116,19 +117,7 @@ try_mounts() {
   }
 }
 
-# package_of NAME: prints the package that has a program or a library of this name, even if the file is gone.
-package_of() {
-  case $1 in
-    *.so*) set -- "/usr/lib64/$1" "/usr/lib/$1" "*lib/*/$1" ;;
-    *) set -- "/usr/sbin/$1" "/usr/bin/$1" "/sbin/$1" "/bin/$1" ;;
-  esac
-  {
-    timeout "$limit" dpkg-query -S "$@" | sed '/^[^:]*diversion /d; s/[:,].*//'
-    timeout "$limit" rpm -qf --qf '%{NAME}\n' "$@" | grep -v ' '
-  } 2>/dev/null | head -n 1
-}
-
-# try_program NAME-OR-PATH: only a program that cannot be executed counts, because not all of them know the option.
+# try_program NAME-OR-PATH [ORIGIN]: only a program that cannot be executed counts, because not all of them know the option.
 try_program() {
   path=$1
   for directory in /usr/local/sbin /usr/local/bin /usr/sbin /usr/bin /sbin /bin; do
@@ -136,7 +125,8 @@ try_program() {
     [ ! -e "$directory/$1" ] || break
   done
   if [ -s "$path" ]; then
-    said=$("$path" --version 2>&1)
+    # pinns crashes at any long option that it does not know.
+    case $1 in pinns) said=$("$path" -h 2>&1) ;; *) said=$("$path" --version 2>&1) ;; esac
     code=$?
     case $code in 126 | 127 | 132 | 135 | 139) said=${said:-"it ends with the code $code"} ;; *) return 0 ;; esac
   elif [ -e "$path" ]; then
@@ -147,7 +137,7 @@ try_program() {
   file=$(echo "$said" | sed -n 's/.* shared libraries: \([^ :]*\): .*/\1/p')
   [ -n "$file" ] || case $path in /*) file=$(readlink -f "$path") ;; esac
   : "${file:=$path}"
-  if grep -q "^binary:$file\\( \\|\$\\)" "$home/manifest"; then package=-; else package=$(package_of "${file##*/}"); fi
+  if grep -q "^binary:$file\\( \\|\$\\)" "$home/manifest"; then package=-; else package=${2:-$(package_of "$file")}; fi
   # A program that nobody has installed may be one that this host does not use.
   [ -z "$package" ] || printf 'unrunnable %s %s %s %s\n' "$1" "$file" "$package" "$(echo "$said" | head -n 1)"
 }
@@ -159,6 +149,16 @@ try_programs() {
     ! grep -q "^binary:/opt/cni/bin/$name\\( \\|\$\\)" "$home/manifest" || set -- "$@" "/opt/cni/bin/$name"
   done
   for name; do try_program "$name"; done
+} 2>/dev/null
+
+# try_handlers PATH...: tries the programs that the spec names, and looks for the files of unpacked sandboxes.
+try_handlers() {
+  for name; do try_program "$name" +; done
+  sed -n 's/^unpacked:\([^ ]*\).*/\1/p' "$home/manifest" | while read -r folder; do
+    lost=$folder/.kubewright-archive
+    [ ! -f "$lost" ] || lost=$(lost_file "$folder")
+    [ -z "$lost" ] || printf 'unrunnable %s %s - the file is missing\n' "$folder" "$lost"
+  done
 } 2>/dev/null
 
 # sandbox_image: prints containerd's pause image, if Kubewright has loaded it and it is gone.

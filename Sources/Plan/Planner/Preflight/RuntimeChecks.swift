@@ -17,7 +17,7 @@ enum RuntimeChecks {
     guard host.roles.contains(.worker) else { return [] }
     return kubeletFaults(of: host, at: cluster.kubernetes.version.minor, facts: facts)
       + ContainerdChecks.faults(of: host, in: cluster, facts: facts)
-      + crioFaults(of: host, facts: facts)
+      + crioFaults(of: host, in: cluster, facts: facts) + runcFaults(of: host, facts: facts)
       + HandlerRequirements(host, in: cluster, facts: facts).faults
       + storageFaults(of: host, facts: facts)
   }
@@ -66,12 +66,35 @@ enum RuntimeChecks {
     ]
   }
 
-  private static func crioFaults(of host: HostSpec, facts: HostFacts) -> [Failure] {
+  /// Returns an error if a new node would get a runc that starts no container on its kernel.
+  private static func runcFaults(of host: HostSpec, facts: HostFacts) -> [Failure] {
+    guard host.runtime.engine == .crio, host.runtime.crio?.source != .host,
+      let build = facts.rhel7KernelBuild, build < Catalog.oldestRHEL7KernelForRunc,
+      !facts.paths.contains("/var/lib/kubelet/pods")
+    else { return [] }
+    return [
+      Failure(
+        .preflight,
+        host: host.name,
+        "its kernel is too old for the runc that comes with CRI-O",
+        why: "runc needs 3.10.0-\(Catalog.oldestRHEL7KernelForRunc) of CentOS 7.5, not 3.10.0-\(build)",
+        remedy: "run `yum update kernel` on the host, and reboot it"
+      )
+    ]
+  }
+
+  private static func crioFaults(
+    of host: HostSpec,
+    in cluster: ClusterSpec,
+    facts: HostFacts
+  ) -> [Failure] {
     let crio = host.runtime.crio ?? CRIOSpec()
     guard host.runtime.engine == .crio, crio.source == .host else { return [] }
     let hasRuntime = facts.tools["runc"] != nil || facts.tools["crun"] != nil
-    let missing =
-      ["crio", "conmon"].filter { facts.tools[$0] == nil } + (hasRuntime ? [] : ["runc or crun"])
+    let minor: Minor = host.runtime.version ?? cluster.kubernetes.version.minor
+    let needed: [String] =
+      ["crio", "conmon"] + (Catalog.standard.has(.crioPinns, at: minor) ? ["pinns"] : [])
+    let missing = needed.filter { facts.tools[$0] == nil } + (hasRuntime ? [] : ["runc or crun"])
     guard !missing.isEmpty else { return [] }
     return [
       Failure(

@@ -36,5 +36,5 @@ extension RequiredBinary: HostResource {
 
   package static func removal(of entry: ManifestEntry) -> String { ":\n" }
 
-  private static let observing = Shell.library(PackageResources.observe_programs_sh)
+  package static let observing: String = Shell.library(PackageResources.observe_programs_sh)
 }

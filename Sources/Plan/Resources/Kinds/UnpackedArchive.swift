@@ -6,7 +6,7 @@ package import Values
 /// ends in `.xz`.
 ///
 /// The directory is replaced as a whole. A marker file in it identifies the archive; Kubewright
-/// neither replaces nor removes a directory without that marker.
+/// neither replaces nor removes a directory without that marker. A second file lists the contents.
 package struct UnpackedArchive: Sendable, Equatable {
   package var directory: String
   /// The archive's path on the host; a `Binary` installs it.
@@ -55,9 +55,7 @@ extension UnpackedArchive: HostResource {
   package var fingerprint: Digest { Digest(of: "\(directory)\0\(digest)") }
 
   package func observe(as label: String, in script: inout ObservationScript) {
-    for binary in binaries {
-      script.add([label, directory, binary], to: "unpacked", definedBy: Self.observing)
-    }
+    script.add([label, directory], to: "unpacked", definedBy: Self.observing)
   }
 
   package func change(from observed: Observation, in context: PlanContext) -> Change? {
@@ -65,7 +63,9 @@ extension UnpackedArchive: HostResource {
     if replaces(observed) { return change(.update, "another release") }
     // Plan the repair as `.create`: `.update` would drain the node first, and pods cannot stop
     // while their sandbox binaries are missing.
-    return observed["value"] == nil ? nil : change(.create, "unpack again: a program is missing")
+    return observed["value"].map {
+      change(.create, "unpack again: \(TerminalText.escape(String($0.prefix(200)))) is missing")
+    }
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {
@@ -76,5 +76,5 @@ extension UnpackedArchive: HostResource {
     "remove_unpacked \(Shell.quote(entry.id.name)) || return 1\n"
   }
 
-  private static let observing = Shell.library(PackageResources.observe_archives_sh)
+  package static let observing: String = Shell.library(PackageResources.observe_archives_sh)
 }

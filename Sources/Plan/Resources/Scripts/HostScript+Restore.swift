@@ -51,7 +51,7 @@ extension Resource {
     // These resources are stored in `persistentPath`, directly or through a symlink.
     case .file, .binary, .flashImage: true
     // A host that loses its root file system at every boot installs no packages.
-    case .package, .keptPackages, .rpmKey: true
+    case .package, .keptPackages, .programs, .rpmKey: true
     // A footprint exists only in the manifest.
     case .footprint: true
     // Kubewright does not install this binary.

@@ -69,7 +69,7 @@ extension ManifestEntry {
     Package.self, ManualPackageMarks.self, RPMKey.self, Binary.self, SystemUser.self, SwapOff.self,
     ContainerImage.self, Unit.self, Footprint.self, AbsentFile.self, FirewalldPolicies.self,
     FirewalldDirect.self, StaticPod.self, EtcdData.self, UnpackedArchive.self, FlashImage.self,
-    MemoryMount.self, AuthorizedKey.self,
+    MemoryMount.self, AuthorizedKey.self, PackagedPrograms.self,
   ]
 
   /// Shell statements that remove the resource.

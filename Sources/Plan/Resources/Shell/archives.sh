@@ -35,9 +35,18 @@ extract() {
   for program; do
     [ -x "$tree/$program" ] || { refuse "$packed has no program $program"; return 1; }
   done
+  list_files "$tree" >"$aside/files" && mv "$aside/files" "$tree/.kubewright-files" || return 1
   chmod 0755 "$tree" && printf '%s\n' "$sum" >"$tree/.kubewright-archive" || return 1
   sync -f "$tree" 2>/dev/null || sync
 }
+
+# list_files FOLDER: prints the programs, the other files with contents, and the links, for `lost_file`.
+list_files() (
+  cd "$1" || exit
+  find . -type f -size +0 -perm -100 | sed 's,^\./,x ,'
+  find . -type f -size +0 ! -perm -100 | sed 's,^\./,f ,'
+  find . -type l | sed 's,^\./,l ,'
+)
 
 is_unpacked() {
   [ ! -L "$1" ] && [ -f "$1/.kubewright-archive" ]

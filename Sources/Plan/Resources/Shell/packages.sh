@@ -163,6 +163,20 @@ does not need it, or do without the new package"
   return 1
 }
 
+# restore_programs MANAGER PROGRAMS: reinstalls the packages that have lost one. It needs observe-programs.sh.
+restore_programs() {
+  names=$(lost_programs "$2" | cut -d ' ' -f 1 | sort -u)
+  [ -n "$names" ] || return 0
+  # shellcheck disable=SC2086 # a list of names
+  case $1 in
+    apt) run_apt --reinstall $names ;;
+    zypper) online ZYPP_LOCK_TIMEOUT=600 zypper -n install --force $names || [ $? -eq 106 ] ;;
+    *) online "$1" -y reinstall $names ;;
+  esac
+  names=$(lost_programs "$2" | cut -d ' ' -f 1 | sort -u | tr '\n' ' ')
+  [ -z "$names" ] || refuse "cannot reinstall ${names% }: on the host, install a version that its repository still has"
+}
+
 # import_key FILE: trusts the key that the file of a repository names, and no other.
 import_key() {
   online rpm --import "$(sed -n -e "s/\$basearch/$(uname -m)/g" -e 's/^gpgkey=//p' "$1")"

@@ -12,6 +12,8 @@ enum ProgramBroken: HostRule {
     let programs: [HostProbes.Program] = sample.probes.programs
     guard let first = programs.first else { return [] }
     let packages: [String] = programs.compactMap(\.package)
+    let owned: [String] = programs.filter { $0.origin == .owner }.map(\.file)
+    let hasOurs: Bool = programs.contains { $0.origin == .kubewright }
     // Preflight checks run the same programs, and misread their failure. Without systemctl, all
     // services look stopped.
     let misread: [Subsystem] =
@@ -25,8 +27,11 @@ enum ProgramBroken: HostRule {
           + (first.file == first.name ? "" : ", because of \(first.file)"),
         evidence: programs.prefix(3).map { "\($0.file): \($0.error)" }.distinct,
         explains: misread,
-        repair: packages.count < programs.count ? Remedies.up + ", which restores its files" : nil,
-        remedies: packages.isEmpty ? [] : ["on the host, " + host.reinstalling(packages)]
+        repair: hasOurs ? Remedies.up + ", which restores its files" : nil,
+        remedies: [
+          packages.isEmpty ? nil : "on the host, " + host.reinstalling(packages),
+          owned.isEmpty ? nil : "install \(owned.brief) on the host, or correct the handler's runtime",
+        ]
       )
     ]
   }
