@@ -11,22 +11,11 @@ extension KubernetesAPI {
   }
 
   /// Returns up to 100 pods that their kubelets should have removed at least 10 s before `now`.
-  ///
-  /// No selector finds terminating pods, so it lists the metadata of all pods.
   package func overduePods(at now: Timestamp) async throws -> [NodePod] {
-    func overdue(_ pod: NodePod) -> NodePod? {
-      pod.isOverdue(at: now, bySeconds: 10) && !pod.awaitsFinalizer ? pod : nil
-    }
-    let type: String = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
-    let listed: [NodePod?] = try await SecureClient.$accepted.withValue("\(type),application/json")
-    {
-      try await skim("/api/v1/pods") { overdue(NodePod($0)) }
-    }
-    let chosen: [NodePod] = Array(listed.compactMap(\.self).prefix(100))
-    let whole: [JSONValue?] = try await chosen.concurrentMap(limit: 16) {
-      try await get("/api/v1/namespaces/\($0.namespace)/pods/\($0.name)")
-    }
-    return whole.compactMap(\.self).compactMap { overdue(NodePod($0)) }
+    try await pods(limit: 100) { object in
+      let pod = NodePod(object)
+      return pod.isOverdue(at: now, bySeconds: 10) && !pod.awaitsFinalizer
+    }.map { NodePod($0) }
   }
 
   /// Evicts a pod, or returns why the eviction is denied for now, such as a disruption budget.

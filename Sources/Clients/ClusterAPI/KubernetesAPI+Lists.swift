@@ -70,6 +70,24 @@ extension KubernetesAPI {
     }
   }
 
+  /// Returns the pods that pass a test of their metadata, for which there is no selector.
+  ///
+  /// It lists the metadata of all pods, and reads only those that pass.
+  package func pods(limit: Int = .max, where passes: (JSONValue) -> Bool) async throws
+    -> [JSONValue]
+  {
+    let type: String = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
+    let listed: [NodePod?] = try await SecureClient.$accepted.withValue("\(type),application/json")
+    {
+      try await skim("/api/v1/pods") { passes($0) ? NodePod($0) : nil }
+    }
+    let chosen: [NodePod] = Array(listed.compactMap(\.self).prefix(limit))
+    let whole: [JSONValue?] = try await chosen.concurrentMap(limit: 16) {
+      try await get("/api/v1/namespaces/\($0.namespace)/pods/\($0.name)")
+    }
+    return whole.compactMap(\.self).filter(passes)
+  }
+
   /// Returns all nodes, sorted by name.
   package func nodes() async throws -> [NodeStatus] {
     try await skim("/api/v1/nodes") { NodeStatus($0) }.sorted { $0.name < $1.name }

@@ -41,7 +41,7 @@ extension Evidence {
       NetworkUnavailable.self, RulesMissing.self, RouteDiverted.self, ProxyUnsynced.self,
       KubeletUnreachable.self,
       SandboxFails.self, PodsNotStarted.self, SystemPodDown.self, PodsStuck.self,
-      PodsNotEnding.self, NodeCordoned.self, WebhookDown.self,
+      PodsNotEnding.self, PodNotSandboxed.self, NodeCordoned.self, WebhookDown.self,
       PodsRejected.self, ServiceNetworkDeleted.self, AddonMissing.self, AddonDown.self,
       ExtensionDown.self, TrafficFails.self,
       ChecksFail.self, NamespaceStuck.self, InputChanged.self, HostDrift.self,

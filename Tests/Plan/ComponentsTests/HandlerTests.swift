@@ -69,6 +69,15 @@ import Values
     #expect(object.content.json.contains("\"memory\": \"320Mi\"") == (minor >= Minor(1, 18)))
   }
 
+  @Test(arguments: [
+    (30, HandlerKernel.own, 0), (31, HandlerKernel.own, 2), (31, HandlerKernel.host, 0),
+  ])
+  func aSandboxBringsThePolicyForUntrustedPods(minor: Int, kernel: HandlerKernel, count: Int) {
+    let handler = HandlerSpec(name: "box", type: .custom, runtime: "/usr/bin/a", kernel: kernel)
+    let objects = ClusterObjects.all(Fixture.crio(Minor(1, minor), handlers: [handler]).cluster)
+    #expect(objects.filter { $0.name.contains("/kubewright-untrusted-") }.count == count)
+  }
+
   @Test func overheadIsTheSpecsOrTheTypes() {
     let minor = Minor(1, 36)
     let own = HandlerSpec(

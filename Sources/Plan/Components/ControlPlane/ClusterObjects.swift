@@ -26,9 +26,10 @@ package enum ClusterObjects {
   /// `keeping` names nodes that are no longer workers in the spec but keep their permissions.
   package static func all(_ cluster: ClusterSpec, keeping: [String] = []) -> [ClusterObject] {
     let minor = cluster.kubernetes.version.minor
+    let ofHandlers: [ClusterObject] = RuntimeClasses.all(cluster) + UntrustedPods.policy(cluster)
     // EKS has its own RBAC rules and policies.
-    if !cluster.manages(.servers) { return RuntimeClasses.all(cluster) }
-    var objects: [ClusterObject] = [kubeletAccess(minor)] + RuntimeClasses.all(cluster)
+    if !cluster.manages(.servers) { return ofHandlers }
+    var objects: [ClusterObject] = [kubeletAccess(minor)] + ofHandlers
     if Admission.usesPodSecurityPolicy(cluster) { objects += PodSecurityPolicies.objects(minor) }
     objects += InstalledPodNetwork.objects(cluster) + ReservedNodePorts.objects(cluster)
     return objects + KubeRouter.objects(cluster) + WorkerRBAC.bindings(cluster, keeping: keeping)

@@ -105,37 +105,14 @@ package struct JoinAccess: Sendable {
   /// The garbage collector would delete them, and so free the quota faster than the service does.
   private var policy: [ClusterObject] {
     let name: String = Self.namespace(of: group.name)
-    func object(_ kind: String, _ plural: String, _ spec: JSONValue) -> ClusterObject {
-      let version: String = "admissionregistration.k8s.io/v1"
-      return ClusterObject(
-        name: "\(kind.lowercased())/\(name)",
-        path: "/apis/\(version)/\(plural)/\(name)",
-        collection: "/apis/\(version)/\(plural)",
-        content: [
-          "apiVersion": .string(version), "kind": .string(kind),
-          "metadata": ["name": .string(name)], "spec": spec,
-        ],
-        summary: "new",
-        reason: "Keeps the token of the group \(group.name) from filling etcd."
-      )
-    }
-    let rule: JSONValue = [
-      "apiGroups": [""], "apiVersions": ["v1"], "resources": ["configmaps"],
-      "operations": ["CREATE"], "scope": "Namespaced",
-    ]
-    let selector: JSONValue = ["matchLabels": ["kubernetes.io/metadata.name": .string(name)]]
-    let constraints: JSONValue = ["namespaceSelector": selector, "resourceRules": [rule]]
-    let test: String =
-      "request.userInfo.username != 'system:bootstrap:\(id)' "
-      + "|| !has(object.metadata.ownerReferences)"
-    let validation: JSONValue = [
-      "expression": .string(test), "message": "an announcement must not have an owner",
-    ]
-    let checks: JSONValue = ["matchConstraints": constraints, "validations": [validation]]
-    let binding: JSONValue = ["policyName": .string(name), "validationActions": ["Deny"]]
-    return [
-      object("ValidatingAdmissionPolicy", "validatingadmissionpolicies", checks),
-      object("ValidatingAdmissionPolicyBinding", "validatingadmissionpolicybindings", binding),
-    ]
+    return AdmissionPolicy(
+      name: name,
+      resource: "configmaps",
+      namespace: name,
+      test: "request.userInfo.username != 'system:bootstrap:\(id)' "
+        + "|| !has(object.metadata.ownerReferences)",
+      message: "an announcement must not have an owner",
+      reason: "Keeps the token of the group \(group.name) from filling etcd."
+    ).objects
   }
 }

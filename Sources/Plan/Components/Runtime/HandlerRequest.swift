@@ -47,7 +47,7 @@ package struct HandlerRequest: Sendable, Equatable {
   }
 
   /// Source: cri-o pkg/annotations/annotations.go of 1.11 to 1.13.
-  private static let trustedSandbox = "io.kubernetes.cri-o.TrustedSandbox"
+  static let trustedSandbox: String = "io.kubernetes.cri-o.TrustedSandbox"
 
   /// Selects the handler with the name `untrusted`.
   ///

@@ -29,6 +29,8 @@ package struct APIEvidence: Sendable {
   package var overduePods: [String: [String]] = [:]
   /// The nodes with a pod that is a few seconds past its grace period, which alone is no fault.
   package var nodesWithLatePods: Set<String> = []
+  /// The pods that an annotation marks as untrusted; read only if the spec has a sandbox.
+  package var untrustedPods: [JSONValue] = []
   /// Whether all ServiceCIDR objects are being deleted.
   package var hasDeletedServiceNetwork: Bool = false
   /// Read only if a node waits for a cloud controller manager.

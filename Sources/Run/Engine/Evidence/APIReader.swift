@@ -77,6 +77,10 @@ struct APIReader: Sendable {
     }
     async let waiting = optional { try await outcomes.waitingPods(on: running, at: now) }
     async let overdue = optional { try await api.overduePods(at: now) }
+    let hasSandbox: Bool = !UntrustedPods.sandboxes(in: cluster).isEmpty
+    async let untrusted = optional { () async throws -> [JSONValue] in
+      hasSandbox ? try await api.pods(where: UntrustedPods.includes) : []
+    }
     let others: [APIEvidence.Addon] = reading.take(
       "system Deployments",
       try await deployments
@@ -91,6 +95,7 @@ struct APIReader: Sendable {
     let ranges: [JSONValue] = reading.take("ServiceCIDR objects", try await networks)
     reading.api.hasDeletedServiceNetwork =
       !ranges.isEmpty && ranges.allSatisfy { $0["metadata"]?["deletionTimestamp"] != nil }
+    reading.api.untrustedPods = reading.take("untrusted pods", try await untrusted)
     reading.api.ignoredDeployments = reading.take("controllers", try await ignored)
     for node in try await nodes { reading.nodes[node.status.name] = node }
     if hasServers, reading.nodes.values.contains(where: \.evidence.isUninitialized) {
