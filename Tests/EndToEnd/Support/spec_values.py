@@ -239,6 +239,7 @@ EXCLUDED = {
         "host.runtime.engine",
         "host.runtime.handlers.configuration",
         "host.runtime.version",
+        "host.system.kubectl",
         "network.cni.backend",
         "network.cni.type=calico",
         "network.cni.type=cilium",

@@ -74,6 +74,21 @@ import Values
   }
 
   @Test(arguments: Catalog.standard.minors)
+  func podsOfCRIOHaveALimitOfProcesses(_ minor: Minor) throws {
+    var fixture = Fixture.eks(minor)
+    fixture.cluster.hosts[0].runtime = RuntimeSpec(engine: .crio, crio: CRIOSpec(source: .host))
+    #expect(try fixture.resources("worker").text(Self.kubelet).contains("\npodPidsLimit: 4096\n"))
+  }
+
+  @Test(arguments: [(PackageManager.yum, true), (.dnf, true), (.apt, false)])
+  func instancesLikeAWSsMountNFS(_ manager: PackageManager, _ mounts: Bool) throws {
+    var fixture = Fixture.eks(Minor(1, 34))
+    fixture.facts.packageManager = manager
+    let ids = try fixture.resources("worker").map(\.resource.id.description)
+    #expect(ids.contains("package:nfs-utils") == mounts)
+  }
+
+  @Test(arguments: Catalog.standard.minors)
   func limitsPodsNoMoreThanAWS(_ minor: Minor) throws {
     let resources = try Fixture.eks(minor).resources("worker")
     let kubelet = resources.text(Self.kubelet)

@@ -53,7 +53,10 @@ enum SystemModel {
         }
       },
       change: .applied
-    ) { "What happens to the swap of a host with the role worker." }
+    ) { "What happens to the swap of a host with the role worker." },
+    .defaulted("kubectl", \.system.hasKubectl, .bool, change: .applied) {
+      "Whether the host gets `kubectl` of the cluster's release, without a kubeconfig."
+    }
   )
 
   private static let alias: [Field<HostAlias>] = [

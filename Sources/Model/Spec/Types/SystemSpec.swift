@@ -10,6 +10,7 @@ package struct SystemSpec: Sendable, Equatable {
   package var files: [HostFileSpec] = []
   package var hostAliases: [HostAlias] = []
   package var swap = SwapPolicy.disable
+  package var hasKubectl: Bool = false
 
   package init() {}
 }

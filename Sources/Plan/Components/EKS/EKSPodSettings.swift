@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Facts
 import Resources
 import Values
 
@@ -18,7 +19,22 @@ enum EKSPodSettings: Component {
       value: "1048576",
       reason: "Pods such as OpenSearch need more memory maps than the kernel's default."
     )
-    return [StagedResource(.prepare, .sysctl(maps))]
+    return ([.sysctl(maps)] + nfs(context)).staged(.prepare)
+  }
+
+  /// Returns the package for NFS volumes, which AWS's image has, for instances of that family.
+  ///
+  /// Other hosts get it only on request, because it brings rpcbind, which listens on all addresses.
+  private static func nfs(_ context: HostContext) -> [Resource] {
+    guard context.eks?.hybrid == nil, let manager = context.packageManager,
+      manager == .yum || manager == .dnf
+    else { return [] }
+    let reason: String = "The kubelet mounts NFS volumes with `mount.nfs`."
+    return [
+      .package(
+        Package(name: "nfs-utils", manager: manager.rawValue, binary: "mount.nfs", reason: reason)
+      )
+    ]
   }
 
   /// Returns the fields of the kubelet's configuration that only EKS workers have.

@@ -36,6 +36,7 @@ enum SpecKeys {
     ("\(Layout.binaries)/etcd", "spec.etcd.version"),
     ("\(Layout.binaries)/cri-dockerd", "spec.hosts[].runtime.engine"),
     ("\(Layout.binaries)/crictl", "spec.hosts[].runtime.crictl"),
+    ("\(Layout.binaries)/kubectl", "spec.hosts[].system.kubectl"),
     ("\(Layout.binaries)/runsc", "spec.hosts[].runtime.handlers"),
     ("\(Layout.binaries)/ctr", "spec.hosts[].runtime.containerd.source"),
     ("\(UnitFile.directory)/containerd.service", "spec.hosts[].runtime.containerd.source"),

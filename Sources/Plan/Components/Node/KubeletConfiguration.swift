@@ -116,8 +116,9 @@ enum KubeletConfiguration {
   ) -> [JSONValue.Entry] {
     let pods = node?.maxPods ?? min(110, context.cluster.network.podsPerNode)
     // EKS workers match AWS's own nodes, whose pods have no PID limit and no default seccomp
-    // profile.
-    let limitsProcesses: Bool = node == nil && !context.facts.lacks(.pidsCgroup)
+    // profile. Pods of CRI-O always have a limit; from 1.24 on, CRI-O leaves that to the kubelet.
+    let limitsProcesses: Bool =
+      (node == nil || context.host.runtime.engine == .crio) && !context.facts.lacks(.pidsCgroup)
     let processes: [JSONValue.Entry] = limitsProcesses ? [("podPidsLimit", 4096)] : []
     let others: [JSONValue.Entry] = [
       ("eventRecordQPS", 50),

@@ -11,7 +11,7 @@ import Values
 ///
 /// Not included are util-linux and kmod, which every host has; ebtables and tc, which only kubenet
 /// calls; ethtool, which no kubelet calls (pkg/kubelet/dockershim/network of 1.11 and 1.23); and
-/// mount.nfs and similar helpers, which only pods with such volumes need.
+/// the helpers of file systems, which only pods with such volumes need.
 enum HostPackages {
   private struct RequiredTool {
     var name: String

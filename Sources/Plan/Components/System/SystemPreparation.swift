@@ -12,6 +12,9 @@ package enum SystemPreparation: Component {
       BinaryMount.resources(context) + bootScript(context)
       + names(context)
       + HostPackages.packages(context) + networkd(context)
+    if context.host.system.hasKubectl {
+      resources.append(try context.binary("kubectl", reason: "For the host's administrator."))
+    }
     if context.isWorker, context.host.system.swap == .disable {
       resources.append(
         .swap(SwapOff(reason: "The kubelet's memory limits hold only without swap."))

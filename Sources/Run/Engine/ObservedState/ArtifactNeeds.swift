@@ -101,6 +101,7 @@ extension ClusterSpec {
     let hasShim = Catalog.standard.has(.dockershim, at: kubernetes.version.minor)
     var others: [ArtifactName] = usesDocker && !hasShim ? [.criDockerd] : []
     if hosts(with: .worker).contains(where: \.runtime.hasCrictl) { others.append(.crictl) }
+    if hosts.contains(where: \.system.hasKubectl) { others.append(.kubectl) }
     return (network.podNetwork?.binaries ?? []).map(ArtifactName.init(rawValue:))
       + others
   }
