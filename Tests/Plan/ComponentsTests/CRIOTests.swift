@@ -187,7 +187,10 @@ import Values
     let repository = try fixture.resources("gamma").text("/etc/yum.repos.d/kubewright-cri-o.repo")
     let base = "https://download.opensuse.org/repositories/isv:/cri-o:/stable:/v1.36/rpm/"
     #expect(repository.contains("\nbaseurl=\(base)\n"))
-    #expect(repository.contains("\ngpgkey=\(base)repodata/repomd.xml.key\n"))
+    #expect(repository.contains("\ngpgkey=\(RPMKey.verified)\n"))
+    let keys = try fixture.resources("gamma").compactMap { $0.resource.body as? RPMKey }
+    #expect(keys.map(\.url) == ["\(base)repodata/repomd.xml.key"])
+    #expect(keys.map(\.signer) == ["85B67D5C50100B1AC8CEFE49CBA9C85640A2B579"])
     #expect(repository.contains("\ngpgcheck=1\n"))
   }
 

@@ -11,6 +11,7 @@ struct RPMRepository {
   private let scratch: Scratch
   /// Our public key, ASCII-armoured.
   let key: String
+  let fingerprint: String
   /// The key that signs `other`.
   let otherKey: String
   /// What dnf puts in place of `$basearch`.
@@ -24,6 +25,7 @@ struct RPMRepository {
     let result = try await Command.run(["sh", "-s", scratch.path], input: Self.making)
     guard result.exitCode == 0 else { throw Unexpected(result) }
     key = try scratch.text(of: "key.asc")
+    fingerprint = try scratch.text(of: "fingerprint")
     otherKey = try scratch.text(of: "other.asc")
     architecture = try scratch.text(of: "architecture")
   }
@@ -78,6 +80,7 @@ struct RPMRepository {
         --quick-generate-key "$owner@example.invalid" rsa2048 sign never
     done
     gpg --homedir ours --armor --export >key.asc
+    gpg --homedir ours --with-colons -k | grep -m 1 ^fpr | tr -cd 0-9A-F >fingerprint
     gpg --homedir theirs --armor --export >other.asc
 
     # rpm NAME VERSION REPOSITORY [FIELD]: the sections after %description come over standard input.

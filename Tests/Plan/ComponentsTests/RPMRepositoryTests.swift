@@ -148,6 +148,27 @@ import Values
   }
 
   @Test(arguments: [false, true])
+  func onlyThePinnedKeyOfADownloadIsTrusted(hasOurs: Bool) async throws {
+    let repository = try await RPMRepository.made.value
+    let sandbox = try await Sandbox()
+    try await repository.prepare(sandbox)
+    try sandbox.write(repository.otherKey + (hasOurs ? repository.key : ""), to: "/served")
+    let key = RPMKey(
+      name: "cri-o",
+      url: "file:///served",
+      text: nil,
+      signer: repository.fingerprint,
+      reason: "a test"
+    )
+    let changes = try await sandbox.changes(for: [.rpmKey(key)])
+    let result = try await sandbox.run(sandbox.script(for: [.rpmKey(key)], changes))
+    #expect((result.exitCode == 0) == hasOurs, "\(Unexpected(result))")
+    let keys = try await sandbox.run("rpm -q gpg-pubkey --qf '%{summary}'\n").output
+    #expect(keys.contains("ours@") == hasOurs && !keys.contains("theirs@"))
+    #expect(try await sandbox.changes(for: [.rpmKey(key)]).isEmpty == hasOurs)
+  }
+
+  @Test(arguments: [false, true])
   func aReplacedKeyLeavesUnlessTheHostHadIt(hadIt: Bool) async throws {
     let repository = try await RPMRepository.made.value
     let sandbox = try await Sandbox()

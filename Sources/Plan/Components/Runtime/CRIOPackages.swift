@@ -142,10 +142,16 @@ package enum CRIOPackages {
       guard spec.key != nil || context.crio.repository.key == nil else {
         throw missingKey(of: base, at: published, context)
       }
-      // Without a key in the spec, the package manager gets it over HTTPS from the repository.
-      let key = spec.key == nil ? published : "file://\(rpmKey)"
-      let reason: String = "rpm checks CRI-O's packages with this key."
-      let trusted = RPMKey(name: CRIO.packageName, url: key, text: spec.key, reason: reason)
+      // Without a key in the spec, the host gets it over HTTPS from the repository.
+      let signer: String? = projectSigner(context)
+      let trusted = RPMKey(
+        name: CRIO.packageName,
+        url: spec.key == nil ? published : "file://\(rpmKey)",
+        text: spec.key,
+        signer: signer,
+        reason: "rpm checks CRI-O's packages with this key."
+      )
+      let key: String = signer == nil ? trusted.url : RPMKey.verified
       return keyFile(spec.key, at: rpmKey)
         + [
           .file(
@@ -160,6 +166,12 @@ package enum CRIOPackages {
         ]
     case .apt: return try aptRepository(at: spec.url ?? project + "deb/", key: spec.key, context)
     }
+  }
+
+  /// Returns the fingerprint of the project's key; nil if the spec names a repository or a key.
+  private static func projectSigner(_ context: HostContext) -> String? {
+    guard context.crio.repository == RepositorySpec() else { return nil }
+    return Catalog.standard.crioKeyFingerprint(at: context.crioMinor)
   }
 
   /// Returns the CRI-O project's repository and its signer.
@@ -198,9 +210,9 @@ package enum CRIOPackages {
     }
     guard key == nil else { return keyFile(key, at: debKey) + [source(signedBy: debKey)] }
     let published = trailed(base) + "Release.key"
-    guard context.crio.repository == RepositorySpec(),
-      let fingerprint = Catalog.standard.crioKeyFingerprint(at: context.crioMinor)
-    else { throw missingKey(of: base, at: published, context) }
+    guard let fingerprint = projectSigner(context) else {
+      throw missingKey(of: base, at: published, context)
+    }
     let reason = "The key that signs CRI-O's packages; apt checks its fingerprint."
     return [
       .aptKey(AptKey(path: debKey, url: published, reason: reason)),

@@ -9,14 +9,20 @@ package import Values
 package struct RPMKey: Sendable, Equatable {
   package var name: String
   package var url: String
+  /// The OpenPGP fingerprint of the only key to take from `url`; nil to take any.
+  package var signer: String?
   package var fingerprint: Digest
   package var reason: String
 
+  /// Where a host keeps the key of `signer`, for the package manager.
+  package static let verified: String = "file://\(seal).asc"
+
   /// `text` is the key if `url` names a file that Kubewright writes.
-  package init(name: String, url: String, text: String?, reason: String) {
+  package init(name: String, url: String, text: String?, signer: String? = nil, reason: String) {
     self.name = name
     self.url = url
-    fingerprint = Digest(of: text ?? url)
+    self.signer = signer
+    fingerprint = Digest(of: text ?? url + (signer ?? ""))
     self.reason = reason
   }
 }
@@ -41,11 +47,16 @@ extension RPMKey: HostResource {
   }
 
   package func converge(_ change: Change, in context: ApplyContext) -> String {
-    "rm -f \(Shell.quote(Self.seal)) && trust_key \(Shell.quote(url)) || return 1\n"
+    let download: String? = signer.map {
+      "download_signer \(Shell.command([url, $0, "\(Self.seal).asc"])) || return 1\n"
+    }
+    let source: String = signer == nil ? url : Self.verified
+    return (download ?? "")
+      + "rm -f \(Shell.quote(Self.seal)) && trust_key \(Shell.quote(source)) || return 1\n"
       + "echo \(fingerprint.hex) >|\(Shell.quote(Self.seal)) || return 1\n"
   }
 
   package static func removal(of entry: ManifestEntry) -> String {
-    "forget_keys && rm -f \(Shell.quote(seal)) || return 1\n"
+    "forget_keys && rm -f \(Shell.command([seal, "\(seal).asc"])) || return 1\n"
   }
 }

@@ -7,6 +7,21 @@ rpm_keys() {
   rpm -qa gpg-pubkey
 }
 
+# download_signer URL FINGERPRINT FILE: writes that key alone, whichever others the download has.
+download_signer() {
+  ring=$state/tmp/ring advice='or set runtime.crio.repository.key'
+  command -v gpg >/dev/null || refuse "the host has no gpg to check the key of $1: install GnuPG, $advice" || return 1
+  rm -rf "$ring" && mkdir -m 0700 "$ring" || return 1
+  online curl -fsSL --retry 3 --max-time 60 -o "$ring/download" "$1" \
+    || refuse "cannot download a key from $1: let the host reach it, $advice" || return 1
+  # A minimal GnuPG imports the key, and then fails for lack of an agent.
+  gpg --homedir "$ring" --batch --import "$ring/download"
+  gpg --homedir "$ring" --batch --armor --export "$2" >"$ring/key"
+  gpgconf --homedir "$ring" --kill all 2>/dev/null
+  [ -s "$ring/key" ] || refuse "$1 lacks the key $2: upgrade Kubewright, $advice" || return 1
+  mv -f "$ring/key" "$3" && rm -rf "$ring"
+}
+
 # trust_key URL: replaces the former key. rpm knows no proxy of the package manager's own settings, so
 # a download that fails is left to the installation.
 trust_key() {
