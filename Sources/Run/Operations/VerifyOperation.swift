@@ -38,7 +38,9 @@ package struct VerifyOperation: Sendable {
         remedy: session.cluster.manages(.keys) ? MissingKeys.remedy : "run `kubewright up`"
       )
     }
-    return try await run(session.stateReader.recordedControlPlane().clients)
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
+    await session.events(.phase("verify"))
+    return try await run(clients)
   }
 
   /// Checks the cluster without the nodes of the hosts in `skipped`, and of members that are gone.

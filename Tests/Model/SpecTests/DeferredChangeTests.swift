@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Spec
 import Testing
+
+@testable import Spec
 
 struct DeferredChangeTests {
   private static func spec(_ keys: String, host: String = "a") throws -> ClusterSpec {
@@ -15,6 +16,15 @@ struct DeferredChangeTests {
         \(keys)
       """
     return try #require(SpecReader.read(text: text, file: "c.yaml").spec)
+  }
+
+  @Test(arguments: [true, false]) func eksKeepsTheClassOfARemovedHandler(isEKS: Bool) throws {
+    var new = try Self.spec("")
+    new.controlPlane.eks = isEKS ? EKSSpec() : nil
+    var old = new
+    old.hosts[0].runtime.handlers = [HandlerSpec(name: "box", type: .kata)]
+    let warnings = DeferredChanges.warnings(from: old, to: new)
+    #expect(warnings.contains { $0.contains("`kubectl delete runtimeclass box`") } == isEKS)
   }
 
   private static let names = "controlPlane: {extraSANs: [a.example"

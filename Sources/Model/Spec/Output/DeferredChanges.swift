@@ -9,6 +9,21 @@ package enum DeferredChanges {
     let old = ClusterModel.codec.write(previous)
     let new = ClusterModel.codec.write(wanted)
     return warnings(ClusterModel.shapes, at: "", old, new).distinct
+      + remainingClasses(from: previous, to: wanted)
+  }
+
+  /// Kubewright deletes no object of an EKS cluster, whose other workers may need it.
+  private static func remainingClasses(from previous: ClusterSpec, to wanted: ClusterSpec)
+    -> [String]
+  {
+    func handlers(of cluster: ClusterSpec) -> Set<String> {
+      Set(cluster.hosts.flatMap(\.runtime.handlers).map(\.name))
+    }
+    guard wanted.isEKS else { return [] }
+    return handlers(of: previous).subtracting(handlers(of: wanted)).sorted().map {
+      "the RuntimeClass \($0) stays in the EKS cluster. If no other worker has that handler, run "
+        + "`kubectl delete runtimeclass \($0)`."
+    }
   }
 
   private static func warnings(
