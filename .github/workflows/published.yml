@@ -160,3 +160,28 @@ jobs:
       - run: kubewright reset --yes
       - if: failure()
         run: sudo journalctl --no-pager --lines 300 -u etcd -u 'kube*' -u containerd
+
+  # docs/centos-on-eks.md with the published CRI-O and Kata. The runner is its own control plane, in place of EKS. If it
+  # reports the kernel of CentOS 7, it gets that guide's Kata.
+  sandbox:
+    needs: build
+    strategy:
+      fail-fast: false
+      matrix:
+        kernel: [own, 3.10.0-1160.119.1.el7.x86_64]
+    runs-on: ubuntu-24.04
+    timeout-minutes: 45
+    steps:
+      - id: kvm
+        run: if [ -c /dev/kvm ]; then echo found=yes >>"$GITHUB_OUTPUT"; else echo '::warning::the runner has no KVM'; fi
+      - uses: actions/checkout@v5
+      - uses: actions/download-artifact@v8
+        with:
+          name: kubewright-ubuntu-24.04
+      - run: sudo install kubewright /usr/local/bin
+      - if: steps.kvm.outputs.found
+        env:
+          KERNEL: ${{ matrix.kernel }}
+        run: Tests/Internet/published-sandbox "$KERNEL"
+      - if: failure()
+        run: sudo journalctl --no-pager --lines 300 -u 'kube*' -u crio
