@@ -9,7 +9,11 @@ import Values
 struct UntrustedPodTests {
   private static let sandbox = HandlerSpec(name: "untrusted", type: .kata)
   private static let crio = RuntimeSpec(engine: .crio, handlers: [sandbox])
-  private static let oldCRIO = RuntimeSpec(engine: .crio, version: Minor(1, 11), handlers: [sandbox])
+  private static let oldCRIO = RuntimeSpec(
+    engine: .crio,
+    version: Minor(1, 11),
+    handlers: [sandbox]
+  )
   private static let gpu = RuntimeSpec(handlers: [
     sandbox, HandlerSpec(name: "gpu", type: .custom, kernel: .host),
   ])

@@ -77,7 +77,8 @@ enum RuntimeChecks {
         .preflight,
         host: host.name,
         "its kernel is too old for the runc that comes with CRI-O",
-        why: "runc needs 3.10.0-\(Catalog.oldestRHEL7KernelForRunc) of CentOS 7.5, not 3.10.0-\(build)",
+        why:
+          "runc needs 3.10.0-\(Catalog.oldestRHEL7KernelForRunc) of CentOS 7.5, not 3.10.0-\(build)",
         remedy: "run `yum update kernel` on the host, and reboot it"
       )
     ]

@@ -30,7 +30,8 @@ enum ProgramBroken: HostRule {
         repair: hasOurs ? Remedies.up + ", which restores its files" : nil,
         remedies: [
           packages.isEmpty ? nil : "on the host, " + host.reinstalling(packages),
-          owned.isEmpty ? nil : "install \(owned.brief) on the host, or correct the handler's runtime",
+          owned.isEmpty
+            ? nil : "install \(owned.brief) on the host, or correct the handler's runtime",
         ]
       )
     ]
