@@ -76,16 +76,6 @@ import Values
     #expect(errors.first?.description.contains(says) == true, "\(errors)")
   }
 
-  @Test(arguments: [("m.example", 1), ("r.example", 0), ("a.b/cache", 0)])
-  func warnsIfAMirrorMayGetAnotherLogin(mirror: String, warnings: Int) {
-    let login = "login: {username: u, passwordFile: p}"
-    let result = Self.read(
-      "[{name: a.b, mirrors: [\(mirror)], \(login)}, {name: r.example, \(login)}]"
-    )
-    #expect(result.spec != nil)
-    #expect(result.diagnostics.count { $0.description.contains("credentials of a.b") } == warnings)
-  }
-
   @Test func rejectsPasswordsWithoutPrintingThem() {
     let result = Self.read("[{name: a.b, login: {username: u, password: opensesame}}]")
     let said = result.diagnostics.map(\.description)
@@ -98,6 +88,10 @@ import Values
     ("{name: quay.io, mirrors: [m.example]}", "Docker supports only mirrors of docker.io"),
     ("{name: docker.io, mirrors: [m.example/hub]}", "Docker supports no mirrors with a path"),
     ("{name: docker.io, mirrors: [r.example]}", "Docker cannot log in to mirrors"),
+    (
+      "{name: docker.io, mirrors: [m.example], login: {username: u, passwordFile: p}}",
+      "Docker would send the login of docker.io to mirrors"
+    ),
     ("{name: docker.io, mirrors: [m.example]}", nil),
   ])
   func warnsAboutMirrorsThatDockerIgnores(_ registry: String, _ says: String?) {

@@ -123,6 +123,25 @@ import Values
     #expect(hosts[second]?.table?.keys == ["capabilities"])
   }
 
+  @Test(arguments: [("docker.io", "registry-1.docker.io"), ("r.example:5443", "r.example:5443")])
+  func aLoginIsOnlyForItsOwnServerIfThereAreMirrors(name: String, server: String) throws {
+    var registry = RegistrySpec(name: name, mirrors: [RegistryMirror(registry: "m.example")])
+    registry.login = RegistryCredentials(username: "puller", passwordFile: "/p")
+    var fixture = Self.fixture(.containerd, Minor(1, 20), [registry])
+    fixture.registryFiles = RegistryFiles(passwords: [name: Sensitive(Self.password)])
+    let resources = try fixture.resources("gamma")
+    #expect(resources.file("/var/lib/kubelet/config.json") == nil)
+    #expect(!resources.text("/etc/containerd/certs.d/\(name)/hosts.toml").contains(Self.login))
+    let file = try #require(resources.file("/etc/containerd/config.toml"))
+    #expect(file.mode == 0o600)
+    if case .open = file.content { Issue.record("plans show the password") }
+    let table = try TOMLTable(string: String(decoding: file.bytes, as: UTF8.self))
+    let plugin = table["plugins"]?.table?["io.containerd.grpc.v1.cri"]?.table
+    let servers = try #require(plugin?["registry"]?.table?["configs"]?.table)
+    #expect(servers.keys == [server])
+    #expect(servers[server]?.table?["auth"]?.table?["auth"]?.string == Self.login)
+  }
+
   @Test func plainHTTPNeedsAnEmptyHostTable() throws {
     let resources = try Self.fixture(.containerd).resources("gamma")
     let table = try TOMLTable(

@@ -4,7 +4,7 @@ import Catalog
 import Values
 
 enum RegistryRules {
-  static let all = [ownMirror, sharedLogin, plain, crio, docker]
+  static let all = [ownMirror, plain, crio, docker]
 
   private static let path = SpecPath("spec", "registries")
 
@@ -26,27 +26,6 @@ enum RegistryRules {
       for (index, mirror) in registry.mirrors.enumerated()
       where mirror == RegistryMirror(registry: registry.name) {
         context.error(path["mirrors"][index], "is the registry itself: remove it")
-      }
-    }
-  }
-
-  /// The kubelet passes credentials without their server, and no containerd setting limits them to
-  /// one server.
-  private static let sharedLogin = SpecRule(
-    "With containerd, a mirror without a login causes a warning if its registry has one."
-  ) { spec, context in
-    let hosts = context.hosts(of: spec, with: "runtime").map(\.host)
-    guard hosts.contains(where: { $0.runtime.engine == .containerd && $0.roles.contains(.worker) })
-    else { return }
-    for (path, registry) in registries(spec, context)
-    where registry.login != nil && context.isSound(path["mirrors"]) {
-      for (index, mirror) in registry.mirrors.enumerated()
-      where spec.registry(named: mirror.registry)?.login == nil {
-        context.warning(
-          path["mirrors"][index],
-          "receives the credentials of \(registry.name) if it asks containerd for them: unless "
-            + "you trust the mirror with them, remove the mirror or that login"
-        )
       }
     }
   }
@@ -117,11 +96,13 @@ extension ClusterSpec {
 
   /// Returns why Docker ignores a mirror, worded to follow `Docker`; nil if Docker uses it.
   ///
-  /// Source: moby registry/config.go of 20.10, ValidateMirror, and registry/service_v2.go.
+  /// Source: moby registry/config.go of 20.10, ValidateMirror, and registry/service_v2.go;
+  /// moby issue 42022 for the login of docker.io.
   package func reasonDockerIgnores(_ mirror: RegistryMirror, of registry: RegistrySpec) -> String? {
     if registry.name != RegistrySpec.dockerHub { return "supports only mirrors of docker.io" }
     if !mirror.path.isEmpty { return "supports no mirrors with a path" }
     if self.registry(named: mirror.registry)?.login != nil { return "cannot log in to mirrors" }
+    if registry.login != nil { return "would send the login of docker.io to mirrors" }
     return nil
   }
 }

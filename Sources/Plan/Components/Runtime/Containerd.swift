@@ -25,13 +25,12 @@ package enum Containerd: Component {
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
     guard context.isWorker, context.host.runtime.engine == .containerd else { return [] }
     let package = try package(context)
-    let configuration = Resource.file(
-      File(
-        path: Layout.containerdConfig,
-        text: try patched(configuration(context), context),
-        reason: "Makes containerd agree with the kubelet: cgroup driver, CNI, pause image."
-      )
+    let settings = File(
+      path: Layout.containerdConfig,
+      text: try patched(Self.configuration(context), context),
+      reason: "Makes containerd agree with the kubelet: cgroup driver, CNI, pause image."
     )
+    let configuration = Resource.file(ContainerdRegistries.addingLogins(to: settings, context))
     let files =
       try [configuration] + place(context) + [openFiles(context)]
       + HTTPProxy.runtimeFiles(context) + UpstreamContainerd.resources(context)

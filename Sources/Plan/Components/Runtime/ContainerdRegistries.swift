@@ -33,6 +33,35 @@ enum ContainerdRegistries {
       """
   }
 
+  /// Whether containerd keeps a registry's login, instead of the kubelet.
+  ///
+  /// The kubelet passes a login without its server, and containerd offers that to every mirror.
+  static func keepsLogin(of registry: RegistrySpec, _ context: HostContext) -> Bool {
+    context.host.runtime.engine == .containerd && !registry.mirrors.isEmpty
+  }
+
+  /// Returns config.toml with the logins that containerd keeps, each for its own server only.
+  ///
+  /// A header in hosts.toml would not do: before 2.1, containerd gets no token with it.
+  ///
+  /// Source: containerd internal/cri/server/images/image_pull.go of 2.4, PullImage.
+  static func addingLogins(to configuration: File, _ context: HostContext) -> File {
+    let table: [String] = ["plugins", "io.containerd.grpc.v1.cri", "registry", "configs"]
+    var patch = TOMLPatch(String(decoding: configuration.bytes, as: UTF8.self))
+    var file: File = configuration
+    for registry in context.cluster.registries where keepsLogin(of: registry, context) {
+      guard let login = context.login(to: registry.name) else { continue }
+      patch.set(table + [server(of: registry), "auth", "auth"], to: .string(login))
+      file.content = .secret(Sensitive(patch.text))
+      file.mode = 0o600
+    }
+    return file
+  }
+
+  private static func server(of registry: RegistrySpec) -> String {
+    registry.name == RegistrySpec.dockerHub ? "registry-1.docker.io" : registry.name
+  }
+
   private static func hasHosts(_ registry: RegistrySpec) -> Bool {
     !registry.mirrors.isEmpty || registry.protocol == .http
   }
@@ -40,11 +69,10 @@ enum ContainerdRegistries {
   private static func hosts(of registry: RegistrySpec, _ context: HostContext) -> File {
     let path = "\(Layout.containerdRegistries)/\(registry.name)/hosts.toml"
     var text = TOMLText()
-    let host = registry.name == RegistrySpec.dockerHub ? "registry-1.docker.io" : registry.name
     text.set(
       "server",
       in: "",
-      to: .text("\(registry.protocol.rawValue)://\(host)"),
+      to: .text("\(registry.protocol.rawValue)://\(server(of: registry))"),
       reason: "The registry itself, asked last."
     )
     setAuthority(of: registry.name, in: "", &text, context)

@@ -62,13 +62,16 @@ extension HostContext {
     return Data("\(login.username):".utf8 + password.reveal()).base64EncodedString()
   }
 
-  /// The credentials of all registries; empty if there are none.
+  /// The credentials of the registries, except those that containerd keeps; empty if there are none.
   ///
   /// The kubelet passes them to every runtime with each pull.
   ///
   /// Source: kubernetes/kubernetes pkg/credentialprovider of 1.11 to 1.36.
   var registryLogins: [Resource] {
-    let logins = cluster.registries.compactMap { registry in
+    let passed: [RegistrySpec] = cluster.registries.filter {
+      !ContainerdRegistries.keepsLogin(of: $0, self)
+    }
+    let logins = passed.compactMap { registry in
       login(to: registry.name).map {
         (key: registry.name, value: ["auth": .string($0)] as JSONValue)
       }
