@@ -91,13 +91,16 @@ struct UserSystemResourcesTests {
     #expect(file.mode.description == mode)
   }
 
-  @Test(arguments: [(false, "0644"), (true, "0600")])
-  func anExistingFileKeepsItsModeUnlessTheSpecCallsItASecret(isSecret: Bool, mode: String) throws {
+  @Test(arguments: [
+    (false, "password=changeme", "0644"), (true, "password=changeme", "0600"),
+    (false, "# an example", "0600"),
+  ])
+  func onlyAnUnchangedFileKeepsItsMode(isSecret: Bool, present: String, mode: String) throws {
     let spec = HostFileSpec(path: "/x", content: "password=changeme", isSecret: isSecret)
     let file = try #require(try Self.resources { $0.files = [spec] }.file("/x"))
-    #expect(
-      file.keeping(Observation(exists: true, attributes: ["mode": "0644"])).mode.description == mode
-    )
+    let attributes: [String: String] = ["mode": "0644", "sha256": Digest(of: present).hex]
+    let kept = file.keeping(Observation(exists: true, attributes: attributes))
+    #expect(kept.mode.description == mode)
   }
 
   @Test(arguments: [(true, "clear", "0600"), (false, "encrypted", "0644")])

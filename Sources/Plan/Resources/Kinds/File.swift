@@ -25,6 +25,8 @@ package struct File: Sendable, Equatable {
   /// This way, a format change does not restart the services of an existing cluster.
   package var previous: [Content] = []
   /// A more permissive mode that a host may keep, because a non-root process may read the file.
+  ///
+  /// It lasts only while the host has these contents, so it never exposes a new secret.
   package var previousMode: FileMode?
   /// Whether the file contains a certificate that Kubewright renews, or its key.
   package var isCredential = false
@@ -136,7 +138,11 @@ extension File: HostResource {
     let kept = previous.first { observed?["sha256"] == Self.digest(of: $0).hex }
     var file = self
     if let kept { file.content = kept }
-    if let previousMode, observed?["mode"] == previousMode.description { file.mode = previousMode }
+    if let previousMode, observed?["mode"] == previousMode.description,
+      observed?["sha256"] == digest.hex
+    {
+      file.mode = previousMode
+    }
     return file
   }
 
