@@ -93,7 +93,7 @@ package struct RenderOperation: Sendable {
         manifest: []
       )
     )
-    try write(Array(script.utf8), "apply.sh", of: host, mode: 0o700)
+    _ = try write(secret: Array(script.utf8), to: "hosts/\(host)/apply.sh", mode: 0o700)
     guard !isScriptOnly else { return }
     for case .file(let file) in resources {
       try write(file.bytes, "rootfs\(file.path)", of: host, mode: file.mode)
@@ -113,8 +113,14 @@ package struct RenderOperation: Sendable {
     try write(bytes, to: "hosts/\(host)/\(name)", mode: mode)
   }
 
-  /// Writes a file at a path below the output directory.
-  package func write(_ bytes: [UInt8], to name: String, mode: FileMode) throws -> String {
+  /// Writes a file at a path below the output directory, and keeps its whole directory out of git.
+  package func write(secret bytes: [UInt8], to name: String, mode: FileMode) throws -> String {
+    let parent: String = name.split(separator: "/").dropLast().joined(separator: "/")
+    _ = try write(Array("*\n".utf8), to: "\(parent)/.gitignore", mode: 0o600)
+    return try write(bytes, to: name, mode: mode)
+  }
+
+  private func write(_ bytes: [UInt8], to name: String, mode: FileMode) throws -> String {
     let path = "\(directory)/\(name)"
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.endIndex)])
     do {

@@ -2,6 +2,7 @@
 
 import Facts
 import TestSupport
+import TestTraits
 import Testing
 
 #if canImport(FoundationEssentials)
@@ -65,6 +66,25 @@ import Foundation
     #expect(keepalived.contains("interface eth0"))
     #expect(outcome.errors.contains("`restore` needs etcdutl"))
     #expect(try place.text(of: "out/hosts/a/apply.sh").contains("kubewright-etcd-snapshot"))
+  }
+
+  @Test(.needsPackages) func gitTakesNothingOfTheOutput() async throws {
+    let kubewright = try Self.checkout()
+    let place = kubewright.directory
+    try place.write("", to: "hosts/notes")
+    let outcome = try await kubewright(
+      "render",
+      "--facts",
+      "facts.json",
+      "-o",
+      ".",
+      environment: ["XDG_CACHE_HOME": "\(place.path)/cache"]
+    )
+    try #require(outcome.code == 0, "\(outcome.errors)")
+    let script = "cd \"$0\" && git init -q && git add -A hosts && git ls-files"
+    let added = try await Command.run("sh", "-c", script, place.path)
+    #expect(added.output == "hosts/notes\n", "\(added.error)")
+    #expect(try place.text(of: "hosts/a/apply.sh").contains("kubewright-etcd-snapshot"))
   }
 }
 

@@ -13,8 +13,9 @@ struct RenderCommand: ConsoleCommand {
     discussion: """
       DIR/hosts/NAME/rootfs has the files as on the host, and DIR/hosts/NAME/apply.sh is the \
       script that up would send. Facts about the hosts come from the state directory, where up \
-      records them, from --facts, or else from the hosts. The output holds secrets. If the state \
-      directory has no keys yet, those in the output are samples, and are not kept.
+      records them, from --facts, or else from the hosts. The output holds secrets, and git \
+      ignores it. If the state directory has no keys yet, those in the output are samples, and \
+      are not kept.
 
       With --format cloud-init, DIR/groups/NAME has the user data of each group with `join`, for \
       cloud-init and as plain sh. For EKS, DIR/hosts/NAME/user-data makes EC2 instances workers: \
@@ -73,7 +74,7 @@ struct RenderCommand: ConsoleCommand {
       if let file = operation.encryptedFiles.first {
         await console.say("warning: scripts and secret files are left out: \(file) is encrypted")
       } else {
-        await console.say("warning: \(output)/hosts holds secrets: do not commit or publish it")
+        await console.say("warning: \(output)/hosts holds secrets: do not publish it")
       }
       if result.hasSampleKeys {
         await console.say(
@@ -84,13 +85,13 @@ struct RenderCommand: ConsoleCommand {
     }
     guard session.cluster.openGroups.isEmpty else {
       for (name, text) in try await JoinDataOperation(session).run() {
-        let path: String = try operation.write(Array(text.utf8), to: name, mode: 0o600)
+        let path: String = try operation.write(secret: Array(text.utf8), to: name, mode: 0o600)
         await console.out("\(path): \(text.utf8.count) bytes")
       }
       do { try await JoinDataOperation(session).record() } catch let failure as Failure {
         await console.say("warning: `status` will not know of this user data: \(failure.what)")
       }
-      return await console.say("warning: these files hold a token: do not commit or publish them")
+      return await console.say("warning: these files hold a token: do not publish them")
     }
     for (host, text) in try await UserDataOperation(session).run(program, facts: facts.read()) {
       let path = try operation.write(Array(text.utf8), "user-data", of: host, mode: 0o600)
