@@ -7,4 +7,15 @@ package enum RealPath {
     defer { free(resolved) }
     return String(cString: resolved)
   }
+
+  /// Returns the absolute path of an open file; nil if it has none.
+  package static func of(descriptor: Int32) -> String? {
+    #if canImport(Darwin)
+    var bytes = [UInt8](repeating: 0, count: Int(MAXPATHLEN))
+    guard fcntl(descriptor, F_GETPATH, &bytes) == 0 else { return nil }
+    return of(String(decoding: bytes.prefix { $0 != 0 }, as: UTF8.self))
+    #else
+    return of("/proc/self/fd/\(descriptor)")
+    #endif
+  }
 }

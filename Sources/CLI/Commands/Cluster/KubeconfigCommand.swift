@@ -4,6 +4,7 @@ import ArgumentParser
 import Engine
 import Operations
 import PKI
+import Platform
 import Spec
 import Values
 
@@ -19,7 +20,8 @@ struct KubeconfigCommand: ConsoleCommand {
     abstract: "Print a kubeconfig, or merge the admin kubeconfig into kubectl's configuration.",
     discussion: """
       No host is contacted: the credentials are in the state directory. For an EKS cluster the \
-      file names this binary, which gets tokens for your AWS credentials.
+      file names this binary, which gets tokens for your AWS credentials. If you redirect a key to \
+      a file, only you can read that file, and git ignores it.
 
         kubewright kubeconfig --merge                  # adds a context to ~/.kube/config
         kubewright kubeconfig > my-cluster.kubeconfig  # a file for KUBECONFIG
@@ -97,13 +99,21 @@ struct KubeconfigCommand: ConsoleCommand {
       if let user { return try await print(of: user, operation, console) }
       let kubeconfig =
         try await oidc ? operation.runForOIDC(issuer: issuer, scopes: scopes) : operation.run()
-      guard merge else { return await console.out(kubeconfig.revealText()) }
+      guard merge else {
+        if !oidc, session.cluster.manages(.keys) { try await protectOutput(console) }
+        return await console.out(kubeconfig.revealText())
+      }
       let environment = ProcessInfo.processInfo.environment
       let file = KubeconfigFile(environment: environment, state: session.state.path)
       let name = try file.add(kubeconfig, as: session.cluster.name)
       let why = name == session.cluster.name ? "" : ", because \(session.cluster.name) was taken"
       await console.say("\(file.path): the current context is \(name)\(why)")
     }
+  }
+
+  private func protectOutput(_ console: Console) async throws {
+    guard let list = try await SecretOutput.protect(STDOUT_FILENO) else { return }
+    await console.say("note: added the file to \(list), because it holds a key")
   }
 
   private func print(of user: String, _ operation: KubeconfigOperation, _ console: Console)
@@ -113,6 +123,7 @@ struct KubeconfigCommand: ConsoleCommand {
       for: LeafSubject(user, organizations: groups),
       hours: hours ?? Self.usualHours
     )
+    try await protectOutput(console)
     await console.out(kubeconfig.revealText())
     for name in [user] + groups where name.hasPrefix("system:") {
       await console.say(

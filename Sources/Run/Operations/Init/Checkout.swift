@@ -51,6 +51,15 @@ package struct Checkout: Sendable {
   /// directory.
   /// - Throws: `Failure` (`state`) if it cannot be written.
   package func ignoreSecrets(and files: [String] = []) throws {
+    let own: [String] = files.filter { file in !["/", "~", "../"].contains { file.hasPrefix($0) } }
+      .map(Self.pattern)
+    try append(patterns: Self.secrets + own)
+  }
+
+  /// Appends only this file of the directory to `.gitignore`.
+  func ignore(file name: String) throws { try append(patterns: [Self.pattern(of: name)]) }
+
+  private func append(patterns: [String]) throws {
     let path: String = directory + ".gitignore"
     let present = String(
       decoding: FileManager.default.contents(atPath: path) ?? Data(),
@@ -60,9 +69,7 @@ package struct Checkout: Sendable {
     let known: [String] = present.split(whereSeparator: \.isNewline).map {
       String($0.trimmingPrefix("!"))
     }
-    let own: [String] = files.filter { file in !["/", "~", "../"].contains { file.hasPrefix($0) } }
-      .map(Self.pattern)
-    let missing: [String] = (Self.secrets + own).distinct.filter { !known.contains($0) }
+    let missing: [String] = patterns.distinct.filter { !known.contains($0) }
     guard !missing.isEmpty else { return }
     let title: String = "# Secrets of the cluster. Add an encrypted one with `git add --force`."
     let hasTitle: Bool = known.contains(title) && present.hasSuffix("\n")
