@@ -11,6 +11,8 @@ package struct LocalCommand: Sendable, Equatable {
   package var environment: [String: String?]
   /// The working directory; nil for this process's.
   package var directory: String?
+  /// Whether `outcome` protects the command from signals to this process's group.
+  package var hasOwnSession: Bool = false
 
   package init(
     _ words: [String],
@@ -52,6 +54,7 @@ package struct LocalCommand: Sendable, Equatable {
     var changes: [Environment.Key: String?] = ["LC_ALL": "C", "COPYFILE_DISABLE": "1"]
     for (name, value) in environment { changes[Environment.Key(stringLiteral: name)] = value }
     var options = PlatformOptions()
+    options.createSession = hasOwnSession
     options.teardownSequence = [.gracefulShutDown(allowedDurationToNextStep: .seconds(5))]
     do {
       let result = try await Subprocess.run(

@@ -21,4 +21,11 @@ import Foundation
     let left = try FileManager.default.contentsOfDirectory(atPath: "\(scratch.path)/.kubewright")
     #expect(left.sorted() == [".work-1-A", "shop"])
   }
+
+  @Test func secretsAreRemovedWithoutAnotherRun() async throws {
+    let scratch = try Scratch()
+    try scratch.write("", to: "a b/etcd.db")
+    await SecretDirectory.remove("\(scratch.path)/a b", after: 2_147_483_647)
+    #expect(try FileManager.default.contentsOfDirectory(atPath: scratch.path).isEmpty)
+  }
 }

@@ -16,14 +16,36 @@ package struct SecretDirectory: Sendable {
   /// The parent directory, if it did not exist before.
   private let newParent: String?
 
-  /// Runs `body` with the absolute path of an empty directory, and removes it.
+  /// Runs `body` with the absolute path of a new directory, and removes it even if this process is
+  /// killed.
   ///
   /// The directory is beside the state of the spec's cluster, or in `$TMPDIR` if that is read-only.
   package static func with<Result>(
     besideSpec spec: String,
     _ body: (String) async throws -> Result
   ) async throws -> Result {
-    try await with(beside: StateDirectory(besideSpec: spec, cluster: "any"), body)
+    let directory: Self = try Self(beside: StateDirectory(besideSpec: spec, cluster: "any"))
+    defer { directory.remove() }
+    let path: String = directory.path
+    // On a new machine, no state directory has made git ignore the parent yet.
+    try AtomicFile.write(Array("*\n".utf8), to: "\(path)/.gitignore", isSynced: false)
+    let watcher: Task<Void, Never> = Task { await SecretDirectory.remove(path, after: getpid()) }
+    defer { watcher.cancel() }
+    return try await body(path)
+  }
+
+  /// Removes `path` when `process` has ended, from another process that survives this one.
+  ///
+  /// If that fails too, as in a power cut, the next `SecretDirectory` removes the directory.
+  package static func remove(_ path: String, after process: Int32) async {
+    let script: String = """
+      exec >/dev/null 2>&1
+      while [ -d "$1" ] && kill -0 "$2"; do sleep 1; done
+      rm -rf -- "$1"
+      """
+    var command = LocalCommand(["sh", "-c", script, "sh", path, String(process)])
+    command.hasOwnSession = true
+    _ = try? await command.outcome()
   }
 
   static func with<Result>(
