@@ -181,16 +181,17 @@ struct ExtendsTests {
 
   @Test(arguments: [
     ("{name: web-1}", false), ("{name: web-l}", true), ("{name: c, ssh: c}", false),
+    ("{name: c, ssh: null}", false),
   ])
-  func aHostThatMatchesNothingGetsAWarning(entry: String, warns: Bool) {
+  func aHostThatMatchesNothingIsRefused(entry: String, isTypo: Bool) {
     let base = Self.base.replacing("{name: a, ssh", with: "{name: web-1, ssh")
     let result = Self.read(
       "extends: base.yaml\nspec: {hostDefaults: {roles: [worker], nodeInterface: eth1}, "
         + "hosts: [\(entry)]}",
       ["base.yaml": base]
     )
-    #expect(result.spec != nil, "\(result.diagnostics)")
-    #expect(result.diagnostics.compactMap(\.suggestion) == (warns ? ["web-1"] : []))
+    #expect((result.spec == nil) == isTypo, "\(result.diagnostics)")
+    #expect(result.diagnostics.compactMap(\.suggestion) == (isTypo ? ["web-1"] : []))
   }
 
   @Test(arguments: [(63, true), (64, false)])

@@ -59,6 +59,15 @@ struct HostsFromTests {
     #expect(Self.read(Self.list, keys: keys).diagnostics.map(\.description).contains(twice))
   }
 
+  @Test(arguments: [("", false), (", ssh: null", true)])
+  func thisMachineJoinsOnlyIfTheSpecSaysSo(ssh: String, isValid: Bool) {
+    let entry = "{name: c, roles: [worker], nodeIP: 192.0.2.3\(ssh)}"
+    let text = Self.text("\(Self.key)\n  hosts: [\(entry)]")
+      .replacing("ssh: {user: ubuntu}, ", with: "")
+    let result = SpecReader.read(text: text, file: "c.yaml", hosts: (Self.list, "h.json"))
+    #expect((result.spec != nil) == isValid, "\(result.diagnostics)")
+  }
+
   @Test func anEntryWithoutAnAddressChangesTheHostOfItsName() throws {
     let nodes = #"{"nodes": {"value": {"n0": "192.0.2.11", "n1": "192.0.2.12"}}}"#
     let text = """

@@ -149,13 +149,13 @@ struct OutputHostsTests {
   }
 
   @Test(arguments: [("", true), (#", "ssh": "a""#, false)])
-  func warnsOfAHostThatIsThisMachine(ssh: String, isLocal: Bool) {
+  func refusesAHostThatIsThisMachine(ssh: String, isLocal: Bool) {
     let result = Self.read(file: #"[{"name": "c1", "nodeIP": "192.0.2.1"\#(ssh)}]"#)
-    #expect(result.spec != nil)
+    #expect((result.spec == nil) == isLocal)
     #expect(result.diagnostics.contains { $0.message.contains("c1 has no ssh") } == isLocal)
   }
 
-  @Test func warnsOfANullThatRemovesTheLogin() {
+  @Test func refusesANullThatRemovesTheLogin() {
     let host = #"[{"name": "c1", "group": "control", "nodeIP": "192.0.2.1", "ssh": null}]"#
     #expect(HostsFromTests.read(host).diagnostics.contains { $0.message.contains("c1 has no ssh") })
   }

@@ -52,13 +52,14 @@ extension SpecReader {
     }
     // A generator may omit or null a value that it does not know, so a missing `ssh` may be
     // unintended.
-    for host in written.hosts.dropFirst(first) where host.ssh == nil {
+    if let host = written.hosts.dropFirst(first).first(where: { $0.ssh == nil }) {
       let message: String =
-        "\(host.name) has no ssh in \(file.file), so it is the machine that runs kubewright: give "
-        + "it ssh.address, or move it to spec.hosts if you mean that"
+        "\(host.name) has no ssh in \(file.file): give it ssh.address, or move it to spec.hosts "
+        + "with `ssh: null` if it is this machine"
       diagnostics.append(
-        Diagnostic(.warning, at: key.position, keyPath: "\(HostsFrom.path)", message)
+        Diagnostic(.error, at: key.position, keyPath: "\(HostsFrom.path)", message)
       )
+      return SpecResult(unchecked: checked.unchecked, diagnostics: diagnostics)
     }
 
     root["spec"]?["hostsFrom"] = nil

@@ -36,7 +36,10 @@ struct HostLayers {
         context.groups[index] = group
         // An unknown name may be a misspelling of any group.
         if let group, unused.remove(group) == nil, layers.groups[group] == nil { unused = [] }
-        return host
+        // `ssh: null` means this machine, also where it removes nothing.
+        var complete: YAMLNode = host
+        if host["ssh"]?.isRemoval == true { complete["ssh"] = nil }
+        return complete
       }
     )
     for name in unused where spec["groups"]?[name]?[MaintenanceModel.joinKey] == nil {

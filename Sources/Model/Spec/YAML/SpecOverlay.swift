@@ -33,7 +33,7 @@ enum SpecOverlay {
     merged(SSHShorthand.expanded(in: host), into: SSHShorthand.expanded(in: base), at: hosts)
   }
 
-  /// Warns of an entry of `hosts` that may be meant for one of `known`, but matches none.
+  /// Rejects an entry of `hosts` that may be meant for one of `known`, but matches none.
   ///
   /// Such an entry would add the operator's machine to the cluster. `file` has the known hosts, and
   /// is nil if there is no such file.
@@ -53,10 +53,9 @@ enum SpecOverlay {
     context.error(
       hosts,
       at: node.position,
-      "\(Excerpt.quoted(name)) has no ssh and is not a host of \(file), so it is the machine that runs "
-        + "kubewright: correct or remove the entry, unless you mean that",
-      suggestion: NearestSpelling.of(name, among: names),
-      severity: .warning
+      "\(Excerpt.quoted(name)) has no ssh and is not a host of \(file), so nothing says where it is: "
+        + "correct or remove the entry, or set `ssh: null` if it is this machine",
+      suggestion: NearestSpelling.of(name, among: names)
     )
   }
 
@@ -153,7 +152,7 @@ extension YAMLNode {
   fileprivate var isMapping: Bool { if case .mapping = content { true } else { false } }
   fileprivate var asList: [YAMLNode] { isList ? items : [self] }
   /// Whether this is a written `null`; an empty value usually means wrong indentation.
-  fileprivate var isRemoval: Bool { isNull && text != "" }
+  var isRemoval: Bool { isNull && text != "" }
 }
 
 extension Shape {
