@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Spec
 import TestSupport
 import Testing
 import Values
@@ -82,6 +83,7 @@ import Values
     }
     let applied: String =
       spec("v1.34.3") + "    - {name: b, ssh: {address: 192.0.2.2}, roles: [worker]}\n"
-    #expect(SpecHistory.onlyRemovesHosts(spec(version), from: applied) == isCurrent)
+    let before: ClusterSpec? = SpecReader.read(text: applied, file: "").unchecked
+    #expect(SpecHistory.onlyRemovesHosts(spec(version), from: before) == isCurrent)
   }
 }

@@ -5,6 +5,7 @@ import Engine
 import Facts
 import Operations
 import Planner
+import Spec
 import TestSupport
 import Testing
 import Values
@@ -17,7 +18,7 @@ import Foundation
 
 /// Stored state in each format, and how this version handles a newer format.
 @Suite struct StateFormatTests {
-  static let formats = Array(0...StateRecord.format)
+  static let formats: [Int] = [0, 1]
   static let passphrase = Sensitive("only a test")
 
   static func fixture(_ name: String, of format: Int) -> String {
@@ -151,6 +152,75 @@ import Foundation
       #expect(failure.kind == .state && failure.description.contains(error), "\(failure)")
       #expect(try scratch.text(of: ".kubewright/c/state.json") == text)
     }
+  }
+
+  /// Adds keys to the record of a fixture.
+  private func add(_ keys: JSONValue, to state: StateDirectory, _ scratch: Scratch) throws {
+    let text: String = try scratch.text(of: ".kubewright/c/state.json")
+    let stored: JSONValue = try #require(JSONValue.parse(Array(text.utf8)))
+    try state.write(stored.merging(keys).encoded, to: "state.json")
+  }
+
+  @Test(arguments: [
+    (
+      "[{folder: a}, {folder: folder}]  # folder", "[{directory: a}, {directory: folder}]  # folder"
+    ),
+    ("[{directory: é}, {'folder': b}]", "[{directory: é}, {'directory': b}]"),
+    ("\n      - build\n      - folder: a\n", "\n      - build\n      - directory: a\n"),
+    ("[{mirror: 'https://m.example/folder'}]", "[{mirror: 'https://m.example/folder'}]"),
+  ])
+  func `the stored spec is migrated, and its patch continues`(old: String, new: String) throws {
+    let start: String = "spec:\n  hostDefaults: {labels: {folder: a}}\n  artifacts:\n    sources: "
+    let before: String = start + old
+    let after: String = start + new
+    try with(format: 1) { state, scratch in
+      let patching: JSONValue = ["phase": "upgrading", "spec": .string(Digest(of: before).hex)]
+      try add(["agreedSpec": .string(before), "patching": patching], to: state, scratch)
+      let record: StateRecord = try state.read()
+      #expect(record.agreedSpec == after)
+      #expect(record.patching?.spec == Digest(of: after))
+      #expect(Migrations.spec(after) == after)
+    }
+  }
+
+  @Test func `keys that early records lack are filled in`() throws {
+    try with(format: 1) { state, scratch in
+      let member: JSONValue = ["roles": ["worker"], "login": "x", "group": "pool"]
+      let listed: JSONValue = ["roles": ["worker"], "login": "y"]
+      let removed: JSONValue = ["a": member, "b": member, "c": listed]
+      let run: JSONValue = ["upgrade": "v1.35.0"]
+      try add(
+        ["unfinishedRun": run, "removedHosts": removed, "departedMembers": ["a"]],
+        to: state,
+        scratch
+      )
+      try state.update { _ in }
+      let text: String = try scratch.text(of: ".kubewright/c/state.json")
+      let stored: JSONValue = try #require(JSONValue.parse(Array(text.utf8)))
+      #expect(stored["format"]?.integer == StateRecord.format)
+      #expect(stored["unfinishedRun"]?["hasChangedServers"]?.bool == true)
+      #expect(stored["departedMembers"] == JSONValue.strings(["b", "a"]))
+    }
+  }
+
+  @Test func `a migration is no local change of the shared state`() throws {
+    try with(format: 1) { state, scratch in
+      try scratch.write("key", to: ".kubewright/c/pki/a")
+      let record: Digest = Digest(of: try scratch.text(of: ".kubewright/c/state.json"))
+      let recorded: Digest = Digest(of: "\(record)\na \(Digest(of: "key"))\n")
+      let found: Digest = try state.digest()
+      #expect(found == recorded)
+    }
+  }
+
+  @Test func `a damaged spec is no missing one`() throws {
+    var record: StateRecord = StateRecord()
+    let missing: ClusterSpec? = try record.appliedSpec()
+    #expect(missing == nil)
+    record.agreedSpec = "spec: {"
+    let damaged: StateRecord = record
+    let failure = try #require(throws: Failure.self) { try damaged.appliedSpec() }
+    #expect(failure.kind == .state)
   }
 
   @Test func `a lost record is no empty one`() throws {

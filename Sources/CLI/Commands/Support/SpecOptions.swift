@@ -216,7 +216,7 @@ struct SpecOptions: ParsableArguments {
     let passwords = SudoPasswords(of: spec.hosts)
     return try await ClusterSession.with(
       spec,
-      text: text,
+      text: Migrations.spec(text),
       state: StateDirectory(besideSpec: path, cluster: spec.name),
       artifacts: ArtifactStore(cache: cacheDirectory() + "/artifacts", own: ownBinary()),
       needsRelease: needsRelease,

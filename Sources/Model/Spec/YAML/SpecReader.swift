@@ -128,6 +128,26 @@ package enum SpecReader {
     return lines.joined(separator: "\n")
   }
 
+  /// Returns `text` with another name for a key in `spec.artifacts.sources`, and no other change.
+  package static func text(_ text: String, renamingSource old: String, to new: String) -> String {
+    let root: YAMLNode? = try? YAMLDocument.parse(text, file: "")
+    let sources: [YAMLNode] = root?["spec"]?["artifacts"]?["sources"]?.items ?? []
+    let keys: [YAMLEntry] = sources.flatMap(\.entries).filter { $0.key == old }
+    guard !keys.isEmpty else { return text }
+    var lines: [String] = text.utf8.split(separator: 0x0A, omittingEmptySubsequences: false)
+      .map { String(decoding: $0, as: UTF8.self) }
+    // Begin at the end, so that the other positions stay valid.
+    for place in keys.map(\.keyPosition).sorted().reversed() {
+      let index: Int = place.line - 1
+      guard lines.indices.contains(index) else { continue }
+      let rest = Substring(lines[index].unicodeScalars.dropFirst(max(0, place.column - 1)))
+      // The key may begin with a quote.
+      guard let range = rest.prefix(old.count + 1).firstRange(of: old) else { continue }
+      lines[index].replaceSubrange(range, with: new)
+    }
+    return lines.joined(separator: "\n")
+  }
+
   /// Returns the errors of a spec without `hostsFrom`, however many there are.
   package static func allErrors(in text: String) -> [Diagnostic] {
     guard let root = try? YAMLDocument.parse(text, file: "") else {

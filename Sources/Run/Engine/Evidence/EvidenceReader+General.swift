@@ -31,9 +31,7 @@ extension EvidenceReader {
     )
     let observedState: ObservedState = ((try? stateReader.observer(for: .up).records()) ?? blank)
       .with(facts: probed)
-    let agreed: ClusterSpec? = (try? stateReader.state.read())?.agreedSpec.flatMap {
-      SpecReader.read(text: $0, file: "").unchecked
-    }
+    let agreed: ClusterSpec? = try? stateReader.state.read().appliedSpec()
     let blockers: [String?: [HostPreflightFailure]] = Dictionary(
       grouping: (try? HostPreflightFailure.all(in: observedState, recorded: facts, agreed: agreed))
         ?? [],

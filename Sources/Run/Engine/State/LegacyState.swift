@@ -1,7 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Components
-import Planner
 import Platform
 import Values
 
@@ -11,7 +9,7 @@ import FoundationEssentials
 import Foundation
 #endif
 
-/// The migration from format 0, in which a directory had one JSON file for each kind of record.
+/// The files of format 0, in which a directory had one JSON file for each kind of record.
 ///
 /// Reading changes nothing. The first write creates `state.json`, and then retires the old files.
 /// Until then the old files are authoritative, so both old and new Kubewright versions can continue
@@ -47,18 +45,21 @@ struct LegacyState {
     guard !isRetired, names.contains(where: { access("\(path)/\($0)", F_OK) == 0 }) else {
       return nil
     }
-    var record = StateRecord()
-    record.podSubnets = try read("pod-subnets.json") ?? [:]
-    record.otherNodes = try read("other-nodes.json") ?? []
-    record.etcd = try (read("etcd-members.json") as PreviousEtcd?)?.record ?? EtcdRecord()
-    record.managedNodeLabels = try read("node-marks.json") ?? [:]
-    record.hosts = try read("hosts.json") ?? []
-    record.eks = try read("eks.json")
-    record.hasPendingChecks = try (read("checks.json") as [String: Bool]?)?["arePending"] ?? false
-    // In format 0, only the journal recorded which workers an unfinished run had changed.
-    let unfinished = Journal.recent(in: path).reversed().prefix { $0.event != "done" }
-    record.add(changedWorkers: unfinished.filter { $0.stage == "workers" }.compactMap(\.host))
-    return record
+    var files: [String: JSONValue] = [:]
+    for name in names {
+      let file: String = "\(path)/\(name)"
+      guard let bytes = try JSONRecord.bytes(of: file) else { continue }
+      files[name] = try JSONRecord.value(of: bytes, in: file)
+    }
+    let journal: [JSONValue] = Journal.recent(in: path).map { entry -> JSONValue in
+      var fields: [String: JSONValue] = ["event": .string(entry.event)]
+      fields["stage"] = entry.stage.map(JSONValue.string)
+      fields["host"] = entry.host.map(JSONValue.string)
+      return .object(fields)
+    }
+    files["journal"] = .array(journal)
+    let current: JSONValue = Migrations.record(.object(files), from: 0)
+    return try JSONRecord.decode(StateRecord.self, from: Data(current.encoded), of: path)
   }
 
   /// Replaces the previous files, after `state.json` has their content.
@@ -67,34 +68,5 @@ struct LegacyState {
       try AtomicFile.update("\(path)/\(name)", to: Array(text.utf8))
     }
     for name in Self.others { unlink("\(path)/\(name)") }
-  }
-
-  private func read<Value: Decodable>(_ name: String) throws -> Value? {
-    try JSONRecord.read("\(path)/\(name)")
-  }
-}
-
-/// The content of etcd-members.json.
-///
-/// The next run reads the cluster ID from the hosts.
-private struct PreviousEtcd: Decodable {
-  var entrances: [String: EtcdInitialCluster]
-  var isFormed: Bool
-  var adoptedData: [String: String]?
-  var learners: [String]?
-  var release: KubernetesVersion?
-
-  var record: EtcdRecord {
-    let phase: EtcdPhase =
-      switch (isFormed, entrances.isEmpty) {
-      case (false, true): .none
-      case (false, false): .bootstrapping
-      case (true, true): .adopted
-      case (true, false): .running
-      }
-    var record = EtcdRecord(phase, initialClusters: entrances, adoptedData: adoptedData)
-    record.learners = learners
-    record.release = release
-    return record
   }
 }

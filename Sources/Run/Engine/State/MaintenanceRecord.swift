@@ -62,9 +62,7 @@ extension StateRecord {
   /// A recent member may return with pods in its subnet, or need a `revoke`.
   fileprivate mutating func forgetDepartedMembers(keeping count: Int) {
     let all: Set<String> = Set((removedHosts ?? [:]).filter { $0.value.group != nil }.keys)
-    // Earlier versions recorded no order, so their members count as the oldest.
-    let ordered: [String] =
-      all.subtracting(departedMembers ?? []).sorted() + (departedMembers ?? []).filter(all.contains)
+    let ordered: [String] = (departedMembers ?? []).filter(all.contains)
     let needed: [String] = hosts.map(\.name) + (revocation?.hosts ?? [])
     for name in ordered.dropLast(count) where !needed.contains(name) {
       removedHosts?[name] = nil

@@ -114,6 +114,13 @@ enum JSONRecord {
     }
   }
 
+  static func value(of bytes: Data, in file: String) throws -> JSONValue {
+    guard let value = JSONValue.parse(Array(bytes)) else {
+      throw Failure(.state, "\(file) is damaged", why: "it is not valid JSON", remedy: remedy)
+    }
+    return value
+  }
+
   static func encode(_ value: some Encodable) throws -> [UInt8] {
     let encoder = JSONEncoder()
     encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]

@@ -123,8 +123,13 @@ extension StateDirectory {
   }
 
   /// The digest of the keys and the record.
+  ///
+  /// It covers the record as it is stored, so that a migration does not look like a local change.
   package func digest() throws -> Digest {
-    try Digest(of: "\(Digest(of: Data(JSONRecord.encode(read()))))\n" + keyLines().joined())
+    let record: StateRecord = try read()
+    let stored: Data? = try JSONRecord.bytes(of: contentPath + "/state.json")
+    let bytes: Data = try stored ?? Data(JSONRecord.encode(record))
+    return try Digest(of: "\(Digest(of: bytes))\n" + keyLines().joined())
   }
 
   /// The name and the digest of each file in `pki`.

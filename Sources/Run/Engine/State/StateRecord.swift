@@ -16,8 +16,8 @@ import Foundation
 ///
 /// A new optional property needs no new format: Kubewright rejects a record with an unknown key.
 /// Any other change needs a new format, including in nested types: a new required key, or a changed
-/// name, type or meaning. In that case, increment `format`, convert in `LegacyState`, and add a
-/// fixture.
+/// name, type or meaning. In that case, increment `format`, add a step to `Migrations`, and add
+/// a fixture.
 package struct StateRecord: Sendable, Equatable, Codable {
   private var format = Self.format
   /// The pod subnet of each node, by host name.
@@ -33,7 +33,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
   var adoptedKubelets: [String: AdoptedKubelet]?
   /// The EKS cluster that the last run found.
   package var eks: EKSMembership?
-  /// The text of the spec that the user last confirmed, which unattended runs use.
+  /// The text of the spec that the user last confirmed; `appliedSpec()` decodes it.
   package var agreedSpec: String?
   /// The addresses chosen for hosts without a `nodeIP` in that spec, by name; nil if there are
   /// none.
@@ -204,21 +204,19 @@ package struct UnfinishedRun: Sendable, Equatable, Codable {
   /// The hosts on which a step or a wait has failed; empty if the error named no host.
   package var failedHosts: [String]?
 
-  /// Whether the run has begun to change etcd or an API server; nil if an earlier Kubewright
-  /// version has recorded it.
-  package var hasChangedServers: Bool?
+  /// Whether the run has begun to change etcd or an API server.
+  package var hasChangedServers: Bool
 
   /// `previous` is the run that this one continues or replaces.
   package init(upgrade: KubernetesVersion?, after previous: Self? = nil) {
     self.upgrade = upgrade
-    hasChangedServers =
-      previous.map { $0.upgrade == upgrade && $0.hasChangedServers != false } ?? false
+    hasChangedServers = previous.map { $0.upgrade == upgrade && $0.hasChangedServers } ?? false
   }
 }
 
 extension StateRecord {
   /// The format that this Kubewright version writes.
-  package static let format = 1
+  package static let format = 2
 
   private struct Header: Decodable {
     var format: Int
@@ -230,9 +228,13 @@ extension StateRecord {
     guard format <= Self.format else {
       throw Self.newer("\(file) has format \(format), and this binary has \(Self.format)")
     }
-    self = try JSONRecord.decode(Self.self, from: bytes, of: file)
+    let stored: JSONValue = try JSONRecord.value(of: bytes, in: file)
+    // Format 0 had no such file.
+    let current: JSONValue = Migrations.record(stored, from: max(format, 1))
+    let migrated: Data = format == Self.format ? bytes : Data(current.encoded)
+    self = try JSONRecord.decode(Self.self, from: migrated, of: file)
     let known = JSONValue.parse(try JSONRecord.encode(self))
-    if let key = JSONValue.parse(Array(bytes))?.firstKey(missingIn: known) {
+    if let key = current.firstKey(missingIn: known) {
       throw Self.newer("\(file) has the unknown key \(TerminalText.escape(key))")
     }
   }

@@ -51,7 +51,7 @@ struct HostAddresses: Sendable {
       record = try StateDirectory(unpackedIn: backup).read()
     }
     let open = spec.hosts.filter { $0.nodeIP == .unspecified }
-    let previous = recorded(open, in: record)
+    let previous = try recorded(open, in: record)
     let asked = open.filter { host in
       switch lookup {
       case .usual, .available: return previous[host.name]?.source != ChosenAddress.Source(host)
@@ -98,12 +98,12 @@ struct HostAddresses: Sendable {
   }
 
   /// Returns the addresses that `hosts` have had so far, whether chosen or written in a spec.
-  private static func recorded(_ hosts: [HostSpec], in record: StateRecord) -> [String:
-    ChosenAddress]
+  private static func recorded(_ hosts: [HostSpec], in record: StateRecord) throws
+    -> [String: ChosenAddress]
   {
     var known = record.chosenAddresses ?? [:]
     if hosts.contains(where: { known[$0.name] == nil }) {
-      let agreed = record.agreedSpec.flatMap { SpecReader.read(text: $0, file: "").unchecked }
+      let agreed: ClusterSpec? = try record.appliedSpec()
       for host in agreed?.hosts ?? [] where host.nodeIP != .unspecified {
         let source = ChosenAddress.Source(ssh: host.ssh, interface: nil)
         known[host.name] = ChosenAddress(host.nodeIPs, from: source)

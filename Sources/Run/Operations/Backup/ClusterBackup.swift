@@ -62,7 +62,7 @@ package struct ClusterBackup: Sendable {
     return archive
   }
 
-  /// Unpacks the archive of a backup or of a shared state, and removes it.
+  /// Unpacks the archive of a backup or of a shared state, removes it, and migrates its spec.
   /// - Throws: `Failure` if it has no state, or one that this Kubewright version cannot read.
   static func unpack(_ archive: String, into directory: String) async throws {
     try await archiver.unpack(archive, into: directory)
@@ -72,6 +72,11 @@ package struct ClusterBackup: Sendable {
     guard copy.hasAuthorities else {
       throw Failure(.invalidInput, "the archive has no keys of a cluster")
     }
+    let file: String = "\(directory)/\(spec)"
+    guard let bytes = FileManager.default.contents(atPath: file) else { return }
+    let text: String = String(decoding: bytes, as: UTF8.self)
+    let current: String = Migrations.spec(text)
+    if current != text { try AtomicFile.write(Array(current.utf8), to: file, isSynced: false) }
   }
 
   /// Imports a running cluster's credentials from an unpacked archive onto a new machine.

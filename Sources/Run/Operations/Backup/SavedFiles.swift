@@ -92,8 +92,8 @@ extension SavedFiles {
   /// files. The record contains that spec and a digest of the files, so each applied change creates
   /// a new version of the shared state.
   static func saveAgreed(of state: StateDirectory, in directory: String) throws -> [String] {
-    guard let text = try state.read().agreedSpec,
-      let cluster = SpecReader.read(text: text, file: "").unchecked,
+    let record: StateRecord = try state.read()
+    guard let text = record.agreedSpec, let cluster = try record.appliedSpec(),
       cluster.etcd.snapshots.copiesState || cluster.needsMaintenance
     else { return [] }
     try AtomicFile.write(

@@ -24,8 +24,8 @@ struct SpecHistory {
       try session.state.mark(hasUnseenSpec: false)
     }
     let chosen = session.addresses.chosen
-    if scope == .infrastructure, known.chosenAddresses == chosen, let agreed = known.agreedSpec,
-      let hosts = SpecReader.read(text: agreed, file: "").unchecked?.hosts,
+    if scope == .infrastructure, known.chosenAddresses == chosen,
+      let hosts = try known.appliedSpec()?.hosts,
       hosts.map(\.name) == session.cluster.listedHosts.map(\.name),
       hosts.map(\.roles) == session.cluster.listedHosts.map(\.roles)
     {
@@ -33,9 +33,7 @@ struct SpecHistory {
     }
     guard known.agreedSpec != text || known.chosenAddresses != chosen else { return }
     try session.state.update { record in
-      let before: ClusterSpec? = record.agreedSpec.flatMap {
-        SpecReader.read(text: $0, file: "").unchecked
-      }
+      let before: ClusterSpec? = try record.appliedSpec()
       let now: SnapshotSpec = session.cluster.etcd.snapshots
       if now.copiesState || now.copy != before?.etcd.snapshots.copy { record.triesCopy = true }
       if let previous = record.agreedSpec, previous != text {
@@ -94,17 +92,12 @@ struct SpecHistory {
     let record = try session.state.read()
     plan.warnings += try session.patchWarnings(record) + session.sharingWarnings()
     guard record.agreedSpec != session.specText else { return plan }
-    let before: ClusterSpec? = record.agreedSpec.flatMap {
-      SpecReader.read(text: $0, file: "").unchecked
-    }
+    let before: ClusterSpec? = try record.appliedSpec()
     if !plan.isFirst, let before {
       plan.warnings += DeferredChanges.warnings(from: before, to: session.cluster)
     }
     plan.warnings += session.maintenanceWarnings(after: before, record)
-    let isCurrent: Bool = Self.onlyRemovesHosts(
-      session.specText ?? "",
-      from: record.agreedSpec ?? ""
-    )
+    let isCurrent: Bool = Self.onlyRemovesHosts(session.specText ?? "", from: before)
     guard
       let warning = current.warning(of: plan, in: record.replacedSpecs ?? [], isCurrent: isCurrent)
     else {
@@ -116,9 +109,8 @@ struct SpecHistory {
   }
 
   /// Whether the spec `text` differs from the spec `applied` only by the hosts that it lacks.
-  static func onlyRemovesHosts(_ text: String, from applied: String) -> Bool {
-    guard let spec = SpecReader.read(text: text, file: "").unchecked,
-      var rest = SpecReader.read(text: applied, file: "").unchecked
+  static func onlyRemovesHosts(_ text: String, from applied: ClusterSpec?) -> Bool {
+    guard let spec = SpecReader.read(text: text, file: "").unchecked, var rest = applied
     else { return false }
     let names: Set<String> = Set(spec.hosts.map(\.name))
     rest.hosts.removeAll { !names.contains($0.name) }

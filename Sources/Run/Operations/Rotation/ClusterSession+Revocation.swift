@@ -27,9 +27,7 @@ extension ClusterSession {
     for name in hosts where record.revocation?.hosts.contains(name) != true {
       revoked += try await roles(of: name, in: record)
     }
-    let applied: ClusterSpec? = record.agreedSpec.flatMap {
-      SpecReader.read(text: $0, file: "").unchecked
-    }
+    let applied: ClusterSpec? = try record.appliedSpec()
     let hasService: Bool = (cluster.maintenance.service ?? applied?.maintenance.service) != nil
     let isShared: Bool = try state.shared() != nil
     let wanted: RevocationRecord = RevocationRecord(
