@@ -153,7 +153,10 @@ package struct ApplyOperation: Sendable {
     if verifies { try session.state.record(hasPendingChecks: true) }
     if intent.appliesSpec { try recordStart(of: plan) }
     try history.record(after: scope)
-    if let files, scope == .everything { try await history.record(files) }
+    if let files, scope == .everything {
+      try await history.record(files)
+      try SavedFiles.keepApplied(in: session.state)
+    }
     if comparisons.contains(.pods), progress.earlier.isEmpty, progress.readyPods == nil,
       found.observedState.running?.nodes != nil
     {
@@ -179,6 +182,9 @@ package struct ApplyOperation: Sendable {
       return .anotherPlan
     }
     try history.record(after: scope)
+    if plan.isEmpty, intent.appliesSpec, scope == .everything {
+      try SavedFiles.keepApplied(in: session.state)
+    }
     guard let note = plan.announcement else { return .done }
     await session.events(.note(note))
     progress.earlier.append(plan)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Engine
 import TestSupport
 import Testing
 
@@ -34,6 +35,26 @@ import Foundation
            login: {username: me, passwordFile: phrase}}
       hosts: [{name: a, nodeIP: 192.0.2.1, roles: [etcd, control-plane, worker]}]
     """
+
+  @Test func aBackupHasTheFilesAsTheyWereApplied() throws {
+    let backup = try Scratch()
+    let checkout = try Scratch()
+    let new = try Scratch()
+    let file: String = checkout.path + "/c.yaml"
+    let state = StateDirectory(besideSpec: file, cluster: "test")
+    try state.create()
+    try state.update { $0.agreedSpec = Self.spec }
+    try checkout.write("applied", to: "edited")
+    try SavedFiles.keepApplied(in: state)
+    try checkout.write("pending", to: "edited")
+
+    try backup.write(Self.spec, to: "cluster.yaml")
+    let kept = SavedFiles(in: state.path, besideSpec: file)
+    _ = try SavedFiles(in: backup.path, besideSpec: file).save(preferring: kept)
+    _ = try SavedFiles(in: backup.path, besideSpec: new.path + "/c.yaml").bringBack()
+    let restored: String = try new.text(of: "edited")
+    #expect(restored == "applied")
+  }
 
   @Test func missingFilesComeBackOnlyIntoTheSpecsDirectory() throws {
     let backup = try Scratch()

@@ -79,7 +79,7 @@ struct BackupCommand: ConsoleCommand {
       locking: lock,
       needsRelease: false,
       addresses: .available,
-      onlyReads: true
+      from: .applied
     ) {
       session in
       let name = "\(session.cluster.name)-\(Timestamp.now().basic).backup"

@@ -100,7 +100,7 @@ struct ExecCommand: ConsoleCommand {
       needsRelease: false,
       addresses: .unneeded,
       diagnoses: false,
-      onlyReads: true
+      from: .applied
     ) { session in
       if !isSeparated, session.cluster.hosts.contains(where: { $0.name == command.first }) {
         await console.say("error: with several hosts, put the command after `--`")

@@ -92,7 +92,7 @@ struct KubeconfigCommand: ConsoleCommand {
       console,
       needsRelease: false,
       addresses: .recorded,
-      onlyReads: true
+      from: .applied
     ) {
       session in
       let operation = KubeconfigOperation(session)

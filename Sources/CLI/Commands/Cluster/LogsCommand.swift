@@ -38,7 +38,8 @@ struct LogsCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     do {
-      try await spec.session(console, needsRelease: false, addresses: .unneeded) { session in
+      try await spec.session(console, needsRelease: false, addresses: .unneeded, from: .applied) {
+        session in
         try await HostLog(of: unit, on: host, session).read(logs.range(or: 100), follows: follow) {
           await console.out($0)
           try await console.requireOutput()

@@ -46,7 +46,7 @@ struct RebootCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     await detail.apply(to: console)
     let request = RebootRequest(hosts: hosts, isIfNeeded: ifNeeded, updates: update)
-    try await spec.session(console, locking: lock, needsRelease: false) { session in
+    try await spec.session(console, locking: lock, needsRelease: false, from: .applied) { session in
       let operation = RebootOperation(
         session.tolerating(tolerated.names),
         request,

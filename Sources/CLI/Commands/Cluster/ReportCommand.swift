@@ -25,7 +25,7 @@ struct ReportCommand: ConsoleCommand {
   var output: String?
 
   func run(_ console: Console) async throws {
-    try await arguments.spec.session(console) { session in
+    try await arguments.spec.session(console, from: .applied) { session in
       let path = output ?? "\(session.cluster.name).html"
       let report = try await ReportOperation(session).run()
       try AtomicFile.write(Array(ReportPage(report).html.utf8), to: path)

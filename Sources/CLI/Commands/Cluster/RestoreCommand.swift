@@ -161,7 +161,12 @@ struct RestoreCommand: ConsoleCommand {
     sharingWith secret: Sensitive? = nil,
     _ console: Console
   ) async throws {
-    try await spec.session(console, locking: lock, addresses: .restoring(backup: directory)) {
+    try await spec.session(
+      console,
+      locking: lock,
+      addresses: .restoring(backup: directory),
+      from: .validFileOrSameHosts
+    ) {
       session in
       let operation = RestoreOperation(
         session.tolerating(tolerated.names),
@@ -189,7 +194,12 @@ struct RestoreCommand: ConsoleCommand {
   }
 
   private func bringPreviousData(_ console: Console) async throws {
-    try await spec.session(console, locking: lock, addresses: .restoring(backup: nil)) { session in
+    try await spec.session(
+      console,
+      locking: lock,
+      addresses: .restoring(backup: nil),
+      from: .validFileOrSameHosts
+    ) { session in
       try await UndoOperation(session, timeout: spec.healthLimit).run { steps in
         for line in StepText.lines(steps) { await console.say(line) }
         try await console.require("Roll \(session.cluster.name) back to its previous data?", yes)

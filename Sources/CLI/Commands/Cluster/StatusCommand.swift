@@ -60,7 +60,7 @@ struct StatusCommand: ConsoleCommand {
       console,
       needsRelease: output == .prometheus,
       addresses: .available,
-      onlyReads: true
+      from: .applied
     ) { session in
       if output == .prometheus { return await console.out(try await metrics(session, console)) }
       var current: ClusterSession = session

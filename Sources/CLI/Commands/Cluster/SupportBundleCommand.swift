@@ -46,14 +46,20 @@ struct SupportBundleCommand: ConsoleCommand {
     }
     var hasSession = false
     do {
-      try await arguments.spec.session(console, addresses: .available) { session in
+      try await arguments.spec.session(console, addresses: .available, from: .validFile) {
+        session in
         hasSession = true
         try await write(session, console)
       }
     } catch is Failure where !hasSession {
       // If EKS cannot report its Kubernetes version, retry without it; the bundle then lacks only
       // the plan.
-      try await arguments.spec.session(console, needsRelease: false, addresses: .available) {
+      try await arguments.spec.session(
+        console,
+        needsRelease: false,
+        addresses: .available,
+        from: .validFile
+      ) {
         try await write($0, console)
       }
     }

@@ -24,7 +24,7 @@ struct VerifyCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     await detail.apply(to: console)
-    try await arguments.spec.session(console) { session in
+    try await arguments.spec.session(console, from: .applied) { session in
       let operation = VerifyOperation(session, timeout: arguments.spec.wait)
       guard !cis else { return try await show(try await operation.cisChecks(), console) }
       try await CheckReport(try await operation.run()).print(console, output)

@@ -37,7 +37,7 @@ struct VersionsCommand: ConsoleCommand {
     let (rows, silent) = try await arguments.spec.session(
       console,
       addresses: .available,
-      onlyReads: true
+      from: .validFile
     ) { try await VersionsOperation($0).run(asksSites: !offline) }
     let heading: String = "COMPONENT INSTALLED SPEC NEWEST-PATCH NEXT-MINOR END-OF-LIFE CHANGE"
     await console.out(try listing(rows, output, heading, row: Self.cells))

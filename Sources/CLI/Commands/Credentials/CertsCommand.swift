@@ -31,7 +31,7 @@ private struct CertsListCommand: ConsoleCommand {
   var output: OutputFormat = .text
 
   func run(_ console: Console) async throws {
-    try await arguments.spec.session(console, needsRelease: false) { session in
+    try await arguments.spec.session(console, needsRelease: false, from: .applied) { session in
       let certificates = try await CertificatesOperation(session).run()
       await console.out(
         try listing(certificates, output, "CERTIFICATE CA DAYS-LEFT RENEWED-IN") {

@@ -28,7 +28,7 @@ private struct MembersCommand: ConsoleCommand {
   var output: OutputFormat = .text
 
   func run(_ console: Console) async throws {
-    try await arguments.spec.session(console, needsRelease: false) { session in
+    try await arguments.spec.session(console, needsRelease: false, from: .applied) { session in
       let members = try await EtcdOperation(session).members()
       await console.out(
         try listing(members, output, "HOST STATE VERSION DATABASE") {
@@ -51,7 +51,7 @@ private struct SnapshotsCommand: ConsoleCommand {
   var output: OutputFormat = .text
 
   func run(_ console: Console) async throws {
-    try await arguments.spec.session(console, needsRelease: false) { session in
+    try await arguments.spec.session(console, needsRelease: false, from: .applied) { session in
       try await EtcdOperation(session).snapshots { snapshots in
         await console.out(
           try listing(snapshots, output, "HOST SIZE SNAPSHOT") {
@@ -73,7 +73,7 @@ private struct SnapshotCommand: ConsoleCommand {
   @OptionGroup var arguments: SpecArguments
 
   func run(_ console: Console) async throws {
-    try await arguments.spec.session(console, needsRelease: false) { session in
+    try await arguments.spec.session(console, needsRelease: false, from: .applied) { session in
       try await EtcdOperation(session).save()
       await console.say("every member has a new snapshot; see `kubewright etcd snapshots`")
     }
@@ -103,7 +103,8 @@ private struct DefragmentCommand: ConsoleCommand {
   @OptionGroup var lock: LockOption
 
   func run(_ console: Console) async throws {
-    try await arguments.spec.session(console, locking: lock, needsRelease: false) { session in
+    try await arguments.spec.session(console, locking: lock, needsRelease: false, from: .applied) {
+      session in
       try await EtcdOperation(session).defragment(timeout: arguments.spec.healthLimit) { steps in
         for (index, step) in steps.enumerated() {
           await console.out(message: "\(index + 1). \(step.hosts.joined()): \(step.summary)")

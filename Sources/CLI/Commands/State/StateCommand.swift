@@ -27,7 +27,8 @@ private struct ShareCommand: ConsoleCommand {
   @OptionGroup var lock: LockOption
 
   func run(_ console: Console) async throws {
-    try await arguments.spec.session(console, locking: lock, needsRelease: false) { session in
+    try await arguments.spec.session(console, locking: lock, needsRelease: false, from: .validFile)
+    { session in
       let secret = try passphrase.new()
       try await SharedState(session).begin(passphrase: secret)
       await console.say(
@@ -57,7 +58,8 @@ private struct PullCommand: ConsoleCommand {
       console,
       locking: lock,
       needsRelease: false,
-      addresses: .unneeded
+      addresses: .unneeded,
+      from: .validFile
     ) {
       session in
       let version = try await SharedState(session).pull(passphrase: passphrase.existing())

@@ -117,8 +117,8 @@ struct SpecOptions: ParsableArguments {
   ///
   /// With `needsRelease`, it chooses a Kubernetes release if the spec names none. With
   /// `showsWarnings`, it prints warnings about the spec. With `diagnoses`, errors are followed by a
-  /// diagnosis of the cluster, which does not suggest running `up` if `isUp` is set. With
-  /// `onlyReads`, it falls back to the last applied spec if the hosts file cannot be decrypted.
+  /// diagnosis of the cluster, which does not suggest running `up` if `isUp` is set.
+  /// `choice` says when the spec that was applied last replaces the file.
   func session<Result: Sendable>(
     _ console: Console,
     locking lock: LockOption? = nil,
@@ -126,24 +126,59 @@ struct SpecOptions: ParsableArguments {
     addresses: AddressLookup = .usual,
     showsWarnings: Bool = false,
     diagnoses: Bool = true,
-    onlyReads: Bool = false,
+    from choice: SpecChoice = .file,
     isUp: Bool = false,
     _ body: (ClusterSession) async throws -> Result
   ) async throws -> Result {
     try await checkOptions(console)
     let written: String = try source.text()
-    let found: SpecSource.Loaded
-    do {
-      found = try await source.read(written, console, showsWarnings: showsWarnings)
-    } catch let failure as Failure where onlyReads {
-      guard let agreed = try source.agreedText(insteadOf: written) else { throw failure }
-      await console.say("warning: \(failure.what); continuing with the spec that was applied last")
-      found = try await source.read(agreed, console, showsWarnings: false)
+    let file: SpecSource.Loaded
+    var isValid: Bool = true
+    if choice == .file {
+      file = try await source.read(written, console, showsWarnings: showsWarnings)
+    } else if let valid = try? await source.read(written, nil, showsWarnings: false) {
+      file = valid
+    } else if let applied = try source.applied(insteadOfInvalid: written, for: choice) {
+      await console.say(
+        "warning: `kubewright validate` refuses \(path); continuing with the spec that was applied "
+          + "last to \(applied.spec.name)"
+      )
+      file = applied
+      isValid = false
+    } else {
+      file = try await source.read(written, console, showsWarnings: showsWarnings)
     }
-    let (spec, text) = found
-    return try await session(spec, text: text, console, lock, needsRelease: needsRelease, addresses)
-    {
-      diagnoses ? try await $0.diagnosing(isUp: isUp, body) : try await body($0)
+    // The session reports a damaged record.
+    var record: StateRecord? =
+      choice == .applied
+      ? try? StateDirectory(besideSpec: path, cluster: file.spec.name).read() : nil
+    while true {
+      let applied: SpecSource.Loaded? =
+        try record.flatMap { try source.applied(in: $0, insteadOf: file) }
+      let found: SpecSource.Loaded = applied ?? file
+      let result: Result? = try await session(
+        found.spec,
+        text: found.text,
+        console,
+        lock,
+        needsRelease: needsRelease,
+        addresses
+      ) { session in
+        // A pull may have brought a spec that was applied later.
+        if let known = record, let newest = try? session.state.read(),
+          newest.agreedSpec != known.agreedSpec
+        {
+          record = newest
+          return nil
+        }
+        if isValid, applied != nil {
+          await console.say(
+            "note: \(path) is not applied; continuing with the spec that was applied last"
+          )
+        }
+        return diagnoses ? try await session.diagnosing(isUp: isUp, body) : try await body(session)
+      }
+      if let result { return result }
     }
   }
 

@@ -74,8 +74,8 @@ struct SpecSource {
     return (spec, result.resolvedText ?? text)
   }
 
-  /// - Throws: `ExitCode(2)` after it has printed the errors of the spec.
-  func read(_ text: String, _ console: Console, showsWarnings: Bool) async throws -> Loaded {
+  /// - Throws: `ExitCode(2)` after it has printed the errors of the spec, if it has a `console`.
+  func read(_ text: String, _ console: Console?, showsWarnings: Bool) async throws -> Loaded {
     var result: SpecResult = parse(text)
     var secretFile: String?
     if let pending = result.pending {
@@ -95,7 +95,7 @@ struct SpecSource {
     for diagnostic in result.diagnostics where showsWarnings || diagnostic.severity == .error {
       let shown: Diagnostic =
         diagnostic.position.file == secretFile ? diagnostic.withoutContent : diagnostic
-      await console.say(shown.description)
+      await console?.say(shown.description)
     }
     guard let spec = result.spec, !result.diagnostics.contains(where: { $0.severity == .error })
     else { throw ExitCode(2) }
@@ -114,11 +114,19 @@ struct SpecSource {
     return spec.resolvingPaths { kept($0) ?? resolved($0) }
   }
 
-  /// Returns the spec that was applied last, if `text` refers to an encrypted hosts file.
-  func agreedText(insteadOf text: String) throws -> String? {
-    guard let pending = parse(text).pending, SpecFile.isEncrypted(at: resolved(pending.hostsFile))
-    else { return nil }
-    return try StateDirectory(besideSpec: path, cluster: pending.partial.name).read().agreedSpec
+  /// Returns the name of the cluster that `text` belongs to, even if it is invalid; nil if that is
+  /// not clear.
+  func likelyName(in text: String) -> String? {
+    let result: SpecResult = parse(text)
+    if let spec = result.pending?.partial ?? result.forRenewal { return spec.name }
+    let states: String = URL(filePath: path).deletingLastPathComponent().path + "/.kubewright"
+    let names: [String] = ((try? FileManager.default.contentsOfDirectory(atPath: states)) ?? [])
+      .filter { FileManager.default.fileExists(atPath: "\(states)/\($0)/state.json") }
+    // Several specs can share a directory, so even a single state directory may belong to another
+    // cluster. Assume that it is the right one only if no name can be read from the spec.
+    let written: String? = SpecReader.clusterName(in: text)
+    let isClear: Bool = written == nil && names.count == 1
+    return names.first { isClear || $0 == written }
   }
 
   /// Returns the name in the spec; if an edit has made the spec invalid, the name in the state
@@ -127,17 +135,10 @@ struct SpecSource {
     let text: String = try text()
     let result: SpecResult = parse(text)
     if let spec = result.pending?.partial ?? result.forRenewal { return spec.name }
-    let states: String = URL(filePath: path).deletingLastPathComponent().path + "/.kubewright"
-    let names: [String] = ((try? FileManager.default.contentsOfDirectory(atPath: states)) ?? [])
-      .filter { FileManager.default.fileExists(atPath: "\(states)/\($0)/state.json") }
     do {
       return try await read(text, console, showsWarnings: false).spec.name
     } catch {
-      // Several specs can share a directory, so even a single state directory may belong to another
-      // cluster. Assume that it is the right one only if no name can be read from the spec.
-      let written: String? = SpecReader.clusterName(in: text)
-      let isClear: Bool = written == nil && names.count == 1
-      guard let name = names.first(where: { isClear || $0 == written }) else { throw error }
+      guard let name = likelyName(in: text) else { throw error }
       await console.say("continuing with the spec that was last applied to \(name)")
       return name
     }

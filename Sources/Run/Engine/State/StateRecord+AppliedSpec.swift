@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Planner
 package import Spec
 import Values
 
@@ -20,5 +21,20 @@ extension StateRecord {
       )
     }
     return spec
+  }
+
+  /// Returns the applied spec with its text, unless it may describe another cluster or an old one.
+  ///
+  /// That is so during a restore, and if the record came from a backup, without its hosts.
+  package func runningSpec() throws -> (spec: ClusterSpec, text: String)? {
+    guard unfinishedRestore == nil, let text = agreedSpec, let spec = try appliedSpec() else {
+      return nil
+    }
+    let known: Set<String> = Set(hosts.map(\.name))
+    // The record never lists the local machine.
+    guard spec.hosts.contains(where: { $0.ssh == nil || known.contains($0.name) }) else {
+      return nil
+    }
+    return (spec, text)
   }
 }

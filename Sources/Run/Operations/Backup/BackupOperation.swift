@@ -10,7 +10,7 @@ import Spec
 import SystemPackage
 package import Values
 
-/// Saves a cluster in one encrypted file on this machine.
+/// Saves a cluster, with the spec and the files that were applied last, in one encrypted file.
 package struct BackupOperation: Sendable {
   private let session: ClusterSession
   /// The path of the cluster.yaml.
@@ -43,13 +43,16 @@ package struct BackupOperation: Sendable {
 
   private func save(to path: String, passphrase: Sensitive) async throws {
     try session.requireCurrent()
+    let applied: String? = try session.state.read().runningSpec()?.text
+    let text: String = applied ?? session.specText ?? session.cluster.text
+    let kept: SavedFiles = SavedFiles(in: session.state.path, besideSpec: spec)
     try await SecretDirectory.with(besideSpec: spec) { directory in
       try AtomicFile.write(
-        Array((session.specText ?? session.cluster.text).utf8),
+        Array(text.utf8),
         to: "\(directory)/\(ClusterBackup.spec)",
         isSynced: false
       )
-      for warning in try SavedFiles(in: directory, besideSpec: spec).save() {
+      for warning in try SavedFiles(in: directory, besideSpec: spec).save(preferring: kept) {
         await session.events(.note(warning))
       }
       try await saveDatabase(to: "\(directory)/\(ClusterBackup.database)")

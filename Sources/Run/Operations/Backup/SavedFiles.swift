@@ -48,6 +48,10 @@ package struct SavedFiles {
   ///
   /// That is not an error, because a scheduled backup may run on a machine without the secrets.
   func save(preferring earlier: SavedFiles? = nil) throws -> [String] {
+    try save(paths, preferring: earlier)
+  }
+
+  private func save(_ paths: [String], preferring earlier: SavedFiles?) throws -> [String] {
     try FileManager.default.createDirectory(
       atPath: "\(directory)/\(Self.name)",
       withIntermediateDirectories: true
@@ -106,6 +110,17 @@ extension SavedFiles {
       .save(preferring: Self(in: state.path, besideSpec: spec))
     try keep(from: directory, in: state)
     return warnings
+  }
+
+  /// Copies the files of the applied spec into the state directory, before anybody edits them.
+  static func keepApplied(in state: StateDirectory) throws {
+    guard state.exists, let cluster = try state.read().appliedSpec(), cluster.manages(.servers)
+    else { return }
+    let paths: [String] = ReferencedFiles.hostFiles(of: cluster)
+    guard !paths.isEmpty else { return }
+    let spec: String = "\(state.specDirectory)/\(ClusterBackup.spec)"
+    _ = try Self(in: state.path, besideSpec: spec).save(paths, preferring: nil)
+    StateOwner.keep("\(state.path)/\(name)")
   }
 
   /// Keeps an archive's files in the state directory, for later versions of the shared state.
