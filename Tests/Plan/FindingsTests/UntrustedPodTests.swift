@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
 import Testing
 import Values
 
@@ -25,6 +26,23 @@ struct UntrustedPodTests {
     (gpu, "gpu", "Running", true), (gpu, nil, "Running", true),
     (RuntimeSpec(), nil, "Running", true),
   ]
+
+  @Test func anEKSNodeHasItsRecordedName() {
+    var fixture = ClusterFixture()
+    var facts = HostFacts(hostname: "b")
+    fixture["b"].facts = facts
+    facts.instance = InstanceIdentity(
+      id: "i-0123456789abcdef0",
+      type: "m5.large",
+      zone: "eu-west-1b",
+      region: "eu-west-1",
+      address: IPAddress(raw: 0x0A01_0203),
+      hostname: "ip-10-1-2-3"
+    )
+    fixture["b"].recordedFacts = facts
+    fixture.api?.untrustedPods = [["spec": ["nodeName": "ip-10-1-2-3"]]]
+    #expect(fixture.findings.map(\.rule) == ["pod-not-sandboxed"])
+  }
 
   @Test(arguments: cases)
   func aPodOnTheHostsKernelIsBroken(

@@ -45,7 +45,8 @@ package struct HostEvidence: Sendable {
   package var name: String { spec.name }
   package var sample: HostSample? { answer.value }
   package var fault: Failure? { if case .failed(let failure) = answer { failure } else { nil } }
-  var nodeName: String { (facts ?? recordedFacts)?.nodeName ?? name }
+  /// Only the recorded facts have the name of an EKS node, because a probe does not ask AWS.
+  var nodeName: String { recordedFacts?.nodeName ?? name }
   var etcd: Subsystem { .service(binary: "etcd", name) }
 
   /// Returns nil if the host does not answer, or should not have this component.

@@ -11,7 +11,6 @@ enum NetworkUnavailable: HostRule {
     -> [Finding]
   {
     guard let why = host.node?.networkError else { return [] }
-    let node: String = host.facts?.nodeName ?? host.name
     let patch: String =
       #"{"status":{"conditions":[{"type":"NetworkUnavailable","$patch":"delete"}]}}"#
     return [
@@ -22,9 +21,9 @@ enum NetworkUnavailable: HostRule {
         evidence: [why],
         remedies: [
           "repair the pod network's pod there: "
-            + "`kubectl get pods -A --field-selector spec.nodeName=\(node)`",
+            + "`kubectl get pods -A --field-selector spec.nodeName=\(host.nodeName)`",
           "if a previous pod network has left the condition, remove it with "
-            + "`kubectl patch node \(node) --subresource status -p \(Shell.quote(patch))`",
+            + "`kubectl patch node \(host.nodeName) --subresource status -p \(Shell.quote(patch))`",
         ]
       )
     ]

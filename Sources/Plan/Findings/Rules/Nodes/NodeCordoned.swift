@@ -15,7 +15,7 @@ enum NodeCordoned: Rule {
       let remedy =
         cordon == .byRun
         ? "finish the run that has drained it, or \(Remedies.up)"
-        : "run `kubectl uncordon \(host.facts?.nodeName ?? host.name)`"
+        : "run `kubectl uncordon \(host.nodeName)`"
       return Finding(
         .advice,
         .node(host.name),
