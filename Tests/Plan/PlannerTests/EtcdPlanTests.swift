@@ -42,12 +42,13 @@ import Values
     Case(name: "all members are healthy"),
     Case(name: "a new cluster", withData: "", members: nil, healthy: "", isFormed: false),
     Case(
-      name: "every host was reset or replaced",
+      name: "every host is another machine",
       withData: "",
       members: nil,
       healthy: "",
       isInstalled: false,
-      recorded: "abc"
+      recorded: "abc",
+      refusal: "a new, empty cluster with the keys of"
     ),
     Case(
       name: "a reload has deleted all signs of an adopted cluster",
@@ -377,12 +378,18 @@ import Values
   ]
 
   @Test(arguments: pasts)
-  func keysOfAClusterThatWasNeverResetAreALoss(past: [EtcdRecord.Event], isLoss: Bool) throws {
+  func onlyAResetFreesTheKeysForANewCluster(past: [EtcdRecord.Event], isRefused: Bool) throws {
     var found = EtcdObservation()
     found.record = past.reduce(EtcdRecord().after(Self.bootstrapping)) { $0.after($1) }
     found.hasData = ["a": false]
-    let losses: [Loss] = try EtcdPlan(Self.cluster(["a"]), found).losses
-    #expect(losses.map(\.kind) == (isLoss ? [.reusedKeys] : []))
+    let cluster: ClusterSpec = Self.cluster(["a"])
+    guard isRefused else {
+      #expect(try EtcdPlan(cluster, found).record.phase == .bootstrapping)
+      return
+    }
+    let failure = try #require(throws: Failure.self) { try EtcdPlan(cluster, found) }
+    #expect(failure.description.contains("change metadata.name"))
+    #expect(failure.description.contains("move .kubewright/\(cluster.name) aside"))
   }
 
   @Test func aMemberThatMayBeCorruptLeavesBeforeAnotherJoins() throws {
@@ -466,7 +473,7 @@ import Values
     #expect(grown.record.learners == ["b", "c"] && again.record.learners == nil)
     // Every host was reset, so all members start together.
     let restarted = try Self.members(
-      of: Case(name: "", withData: "", members: nil, healthy: "", isInstalled: false),
+      of: Case(name: "", withData: "", members: nil, healthy: "", isFormed: false),
       record: grown.record
     )
     #expect(restarted.record.initialClusters["a"]?.members.count == 3 && !restarted.record.isFormed)

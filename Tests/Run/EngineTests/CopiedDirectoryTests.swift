@@ -21,7 +21,7 @@ import Values
   }
 
   @Test(arguments: [("a", 1, false), ("new", 9, true), ("new", 1, true), ("a", 9, true)])
-  func aCopyNeitherResetsNorKeepsTheOriginal(login: String, number: Int, isCopy: Bool) throws {
+  func aCopyDoesNotResetTheOriginal(login: String, number: Int, isCopy: Bool) throws {
     let scratch = try Scratch()
     defer { scratch.remove() }
     let state = StateDirectory(besideSpec: try scratch.write("", to: "spec"), cluster: "c")
@@ -43,12 +43,6 @@ import Values
       try state.record(etcd: EtcdRecord().after(.restore(seed: host, token: "t", replacing: [])))
       #expect(try state.reach(of: observedState) == (isCopy ? .noMember : reach))
     }
-
-    var found = EtcdObservation()
-    found.record = EtcdRecord(.running)
-    observedState.etcd = try EtcdPlan(observedState.cluster, found)
-    try state.recordHosts(of: observedState, at: .agreed)
-    #expect(try state.knownHosts().map(\.name) == (isCopy ? ["a"] : ["a", "b"]))
   }
 
   @Test(arguments: [

@@ -53,9 +53,6 @@ package struct EtcdPlan: Sendable {
   package private(set) var postponed: [String] = []
   /// Hosts without the etcd role that may still run members; set only if no member answers.
   private(set) var missing: [String] = []
-  /// Whether the run bootstraps an empty cluster with the credentials of a cluster that was never
-  /// reset.
-  package private(set) var reusesKeys: Bool = false
 
   /// Hosts with the role that the run leaves out; their members stay as they are.
   let absent: [String]
@@ -81,7 +78,7 @@ package struct EtcdPlan: Sendable {
     }
     guard !holders.isEmpty else {
       try found.requireNoData(gone: gone)
-      reusesKeys = record.mayStillRun
+      guard !record.mayStillRun else { throw EtcdPlanError.keysInUse(by: cluster.name) }
       record = record.after(.found(hosts, name: cluster.name))
       return
     }

@@ -32,8 +32,25 @@ package enum EtcdPlanError {
     remedy: Remedy("run \(.repeatRestore)")
   )
 
-  static let secondCluster: String =
-    "for a second cluster, change metadata.name: otherwise both clusters share keys"
+  private static let secondCluster: String =
+    "for a second cluster, change metadata.name, which gives it keys of its own"
+
+  /// The error for empty hosts beside the state directory of a cluster that was never reset.
+  static func keysInUse(by cluster: String) -> Failure {
+    Failure(
+      .state,
+      "these hosts would form a new, empty cluster with the keys of \(cluster)",
+      why: "\(cluster) was never reset; if it still runs, the administrators of each cluster "
+        + "would control both",
+      remedy: Remedy(
+        """
+        \(secondCluster)
+          if the previous hosts are gone, run \(.restoreBackup); or, for an empty cluster with new \
+        keys, move .kubewright/\(cluster) aside
+        """
+      )
+    )
+  }
 
   static func noData(gone: [String], _ record: EtcdRecord, _ rescue: EtcdRecoverySources) -> Failure
   {

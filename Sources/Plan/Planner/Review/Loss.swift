@@ -23,8 +23,6 @@ package struct Loss: Sendable, Hashable, Encodable {
     case finalizer
     /// The lost item is newer than the data or the credentials of a restore.
     case discarded
-    /// An empty cluster gets the credentials of a cluster that may still run.
-    case reusedKeys
   }
 
   package let kind: Kind
@@ -51,7 +49,6 @@ extension Loss: CustomStringConvertible {
     case .deletedData, .deletedVolume, .deletedSecret, .finalizer: "delete"
     case .deleteHook: "run"
     case .discarded: "discard"
-    case .reusedKeys: "reuse"
     }
   }
 
@@ -90,12 +87,6 @@ extension ProtectedData {
 
 extension EtcdPlan {
   var losses: [Loss] {
-    if reusesKeys {
-      let detail: String =
-        "this is a new, empty cluster, but the previous one was never reset; if that still runs, "
-        + "the admins of each control both; \(EtcdPlanError.secondCluster)"
-      return [Loss(.reusedKeys, "the keys of \(cluster.name)", detail: detail)]
-    }
     guard hosts.count < voterCount else { return [] }
     return [
       Loss(.fewerMembers, "etcd", detail: "from \(voterCount) voting members to \(hosts.count)")

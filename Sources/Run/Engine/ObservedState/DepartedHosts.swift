@@ -21,7 +21,7 @@ struct DepartedHosts {
   /// Returns the departed hosts, and the nodes that the observed state marks as lost.
   func leaving(_ observedState: ObservedState) async throws -> ObservedState.Leaving {
     var leaving: ObservedState.Leaving = observedState.leaving ?? ObservedState.Leaving()
-    let known = try state.previousHosts(in: observedState).filter { fleet[$0.name] != nil }
+    let known = try state.previousHosts(of: observedState.cluster).filter { fleet[$0.name] != nil }
     guard observedState.cluster.manages(.allNodes), !known.isEmpty else { return leaving }
     let api = try await unlessDown {
       try await clients.withAnyAPI { (try await $0.nodes(), try await $0.serverAddresses()) }

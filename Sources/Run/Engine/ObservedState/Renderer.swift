@@ -35,7 +35,7 @@ package struct Renderer: Sendable {
 
     let binaryFiles = try await binaryFiles(for: observedState, naming: naming)
     let hasUnreadDirectory: Bool = await reportUnreadDirectories(observedState)
-    let previousHosts = try state.previousHosts(in: observedState).map(\.spec)
+    let previousHosts = try state.previousHosts(of: cluster).map(\.spec)
     let hasOutage = !observedState.outage.isEmpty
     // Firewall rules must also allow the hosts that this run does not probe, so use recorded facts.
     let isPartial = facts.count < cluster.hosts.count + previousHosts.count

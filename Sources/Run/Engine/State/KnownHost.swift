@@ -170,17 +170,6 @@ extension StateDirectory {
     }
   }
 
-  /// Returns the hosts that have left the spec.
-  ///
-  /// The result is empty if the run bootstraps a copy of the cluster on other machines, because the
-  /// recorded hosts still serve the original.
-  func previousHosts(in observedState: ObservedState) throws -> [KnownHost] {
-    let isCopy: Bool =
-      try observedState.etcd?.reusesKeys == true
-      && !knows(.controlPlane, among: observedState.cluster.hosts)
-    return isCopy ? [] : try previousHosts(of: observedState.cluster)
-  }
-
   /// Returns whether a reset includes current etcd members, only previous ones, or none.
   ///
   /// It also consults the record, because an interrupted reset may have wiped the hosts' data
@@ -190,7 +179,7 @@ extension StateDirectory {
       .filter {
         let facts: HostFacts? = observedState.facts[$0.name]
         if let facts, facts.holdsEtcdData, facts.manifestCluster != nil { return true }
-        return try knows(.etcd, among: [$0])
+        return try knowsMember(at: $0)
       }
     guard !hosts.isEmpty else { return .noMember }
     let record: EtcdRecord = try etcd()
@@ -198,9 +187,9 @@ extension StateDirectory {
     return hosts.contains { record.initialClusters[$0.name] != nil } ? .member : .previousMembers
   }
 
-  /// Whether one of `specs` has the addresses of a recorded host with this role.
-  private func knows(_ role: Role, among specs: [HostSpec]) throws -> Bool {
-    try knownHosts().contains { $0.roles.contains(role) && specs.contains(where: $0.isAt) }
+  /// Whether `host` has the addresses of a recorded host with the role etcd.
+  private func knowsMember(at host: HostSpec) throws -> Bool {
+    try knownHosts().contains { $0.roles.contains(.etcd) && $0.isAt(host) }
   }
 
   /// Adds the hosts of the spec.
@@ -228,7 +217,7 @@ extension StateDirectory {
     }
     // A renamed machine has not left.
     let staying = Set<String>(hosts.compactMap(\.machine))
-    let previous: [KnownHost] = try previousHosts(in: observedState)
+    let previous: [KnownHost] = try previousHosts(of: observedState.cluster)
     try record(knownHosts: previous.filter { $0.machine.map(staying.contains) != true } + hosts)
     if isDone { try update { $0.forgetAdoptedKubelets(except: Array(observedState.skipped.keys)) } }
     let removed: [String: RemovedHost] = try read().removedHosts ?? [:]

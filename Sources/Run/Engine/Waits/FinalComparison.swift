@@ -79,7 +79,7 @@ package struct FinalComparison: Sendable {
     let loop = WorkloadWait(timeout: min(timeout, .seconds(60)), events: stateReader.events)
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the cluster matches the spec") {
       let (nodes, servers) = try await members()
-      found = self.strays(try state.previousHosts(in: observedState), nodes, servers)
+      found = self.strays(try state.previousHosts(of: observedState.cluster), nodes, servers)
       strays = found.compactMap(\.host)
       found += try await gaps(observedState, nodes, servers)
       let new: [Failure] = found.filter { failure in !known.contains { $0.host == failure.host } }
