@@ -412,7 +412,7 @@ let package = Package(
       dependencies: [
         "Values", "Platform", "Spec", "Facts", "Verify", "Operations", "Commands", "TestSupport",
         "TestTraits",
-        "Transport", "Engine", "kubewright", argumentParser, subprocess,
+        "Transport", "Engine", "Planner", "kubewright", argumentParser, subprocess,
       ]
     ),
   ]

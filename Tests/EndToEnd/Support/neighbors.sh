@@ -53,7 +53,9 @@ END
   api PATCH $idle '{"spec": {"minReadySeconds": 7}}' >/dev/null
   check "an ignored field is no drift" changes_nothing
   sed -i '/name: leaving/d' "$spec"
-  check "a delete hook runs with its chart's pod security level" apply --no-verify --timeout 40
+  check "--yes does not cover a delete hook" refuses 1 'does not cover this plan' apply --no-verify
+  check "a saved plan has the hook" prints 'run job/farewell' run plan --save "$work/farewell.json"
+  check "the hook runs with its chart's pod security level" run up --plan "$work/farewell.json" --no-verify --timeout 40
   check "the namespace then has that of the other chart" lacks privileged api GET /api/v1/namespaces/shared
   cp "$work/plain.yaml" "$spec"
 }

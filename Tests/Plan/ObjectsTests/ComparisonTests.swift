@@ -42,6 +42,25 @@ struct ComparisonTests {
     #expect(losses.isEmpty)
   }
 
+  @Test(arguments: ["PersistentVolumeClaim", "Secret"])
+  func dataThatGoesWithItsOwnerIsASideEffect(kind: String) throws {
+    let job = APIObject(
+      ["apiVersion": "batch/v1", "kind": "Job", "metadata": ["name": "a", "namespace": "shop"]],
+      reason: ""
+    )
+    let owner: JSONValue = ["apiVersion": "batch/v1", "kind": "Job", "name": "a"]
+    let metadata: JSONValue = [
+      "name": "data", "namespace": "shop", "ownerReferences": .array([owner]),
+    ]
+    let owned = APIObject(item: ["metadata": metadata], apiVersion: "v1", kind: kind)
+    var data = StoredData()
+    for list in StoredData.lists(near: [job]) {
+      data.lists[list] = list.kind == kind ? [owned] : []
+    }
+    let losses: [Loss] = try data.losses(replacing: job)
+    #expect(losses.map(\.isSideEffect) == [true])
+  }
+
   @Test(arguments: [true, false])
   func aHandoverStaysOpenWhileAKindIsUnreadable(isReadable: Bool) throws {
     var chart = ChartSpec(name: "net", namespace: "net")

@@ -129,6 +129,7 @@ import Values
   @Test(arguments: [false, true]) func otherNamespacesAtRiskAreALoss(loses: Bool) throws {
     let plan = try Planner.plan(observedState(rebuilding: ["b"], loses: loses), for: .up)
     #expect(plan.losses.map(\.name) == (loses ? ["b:/var/lib/containerd"] : []))
+    #expect(plan.losses.map(\.isSideEffect) == (loses ? [true] : []))
   }
 
   @Test func dockersImagesAreALoss() {

@@ -80,6 +80,7 @@ private struct LeavingShop {
     let plan = try await cluster.wholePlan([])
     let hooks = plan.losses.filter { $0.kind == .deleteHook }.map(\.name)
     #expect(hooks == ["job/uninstall -n shop", "job/sweep -n shop"])
+    #expect(plan.losses.filter(\.isSideEffect).map(\.name) == hooks)
     let diffs = plan.stages.flatMap(\.objects).compactMap(\.diff).joined()
     #expect(diffs.contains("echo") && !diffs.contains("swordfish"))
     var agreement = ApprovedChanges.nothing

@@ -336,7 +336,7 @@ private struct Cluster {
   func namesLosses() async throws {
     func losses(_ text: String) async throws -> [String] {
       try await plan(text).flatMap(\.losses).map {
-        "\($0.kind) \($0.name.split { "/ ".contains($0) }[1])"
+        "\($0.isSideEffect ? "" : "asked: ")\($0.kind) \($0.name.split { "/ ".contains($0) }[1])"
       }.sorted()
     }
     let claim = "persistentvolumeclaim"
@@ -365,7 +365,9 @@ private struct Cluster {
     try await make(claim, "deep", owners: ["middle"])
     try await make("secret", "shared", owners: ["root", "circle"])
     try await make("secret", "made", owners: ["maker"])
-    #expect(try await losses(job("maker", "a")) == ["deletedSecret key", "deletedVolume deep"])
+    #expect(
+      try await losses(job("maker", "a")) == ["asked: deletedSecret key", "deletedVolume deep"]
+    )
     #expect(try await losses(others + job("maker", "b")) == ["deletedSecret made"])
   }
 

@@ -22,7 +22,10 @@ struct UpCommand: ConsoleCommand {
 
   @OptionGroup var arguments: SpecArguments
 
-  @Flag(name: .shortAndLong, help: "Apply the plan without asking.")
+  @Flag(
+    name: .shortAndLong,
+    help: "Apply the plan without asking, unless it destroys more than the edit removes."
+  )
   var yes = false
 
   @OptionGroup var losses: NoDestroyOption

@@ -42,8 +42,10 @@ struct RotationOptions: ParsableArguments {
     let result: RotationOperation.Result? = try await operation.run { plan in
       await console.show(plan: plan.text(isVerbose: detail.verbose), isResult: dryRun)
       if losses.noDestroy { try plan.requireNoLosses() }
-      if !dryRun { try await console.require("Apply this plan?", yes) }
-      return !dryRun
+      guard !dryRun else { return false }
+      if !console.asks(yes) { try plan.pending?.requireNoSideEffects() }
+      try await console.require("Apply this plan?", yes)
+      return true
     } agreesToMore: {
       try await console.agrees(to: $0, yes)
     }

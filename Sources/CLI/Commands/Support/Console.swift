@@ -204,9 +204,14 @@ actor Console {
     guard try yes || confirm(question, flag: "--yes") else { throw Declined() }
   }
 
+  /// Whether a person answers the questions.
+  nonisolated func asks(_ yes: Bool) -> Bool { !yes && isatty(STDIN_FILENO) == 1 }
+
   /// Shows a plan, and returns whether the user confirms it or has passed `--yes`.
+  /// - Throws: `Failure` if the plan has side effects, and nobody is asked.
   func agrees(to plan: ClusterPlan, _ yes: Bool) throws -> Bool {
     propose(plan)
+    if !asks(yes) { try plan.requireNoSideEffects() }
     return try yes || confirm("Apply this plan?", flag: "--yes")
   }
 

@@ -162,7 +162,9 @@ extension ChartRemoval.Hooks {
       change.phase = phase
       change.chart = chart.release
       let detail = "this \(hook.event) hook may delete the data of \(chart.title)"
-      if hook.runs { change.losses = [Loss(.deleteHook, change.name, detail: detail)] }
+      if hook.runs {
+        change.losses = [Loss(.deleteHook, change.name, detail: detail, isSideEffect: true)]
+      }
       return change
     }
   }

@@ -55,7 +55,9 @@ package struct StoredData: Sendable {
         removals[index].keep()
         removals[index].change.note = "\(TerminalText.escape(volume.title)) may need it"
       } else {
-        removals[index].change.losses = [Loss(of: secret, "the spec no longer has it")]
+        removals[index].change.losses = [
+          Loss(of: secret, "the spec no longer has it", isSideEffect: false)
+        ]
       }
     }
     for found in try dependents(of: deleted()) {
@@ -75,7 +77,9 @@ package struct StoredData: Sendable {
     guard !pending.lostClaims.isEmpty else { return [] }
     return try objects(in: List(kind: Self.claim, namespace: object.namespace ?? "default"))
       .filter { pending.lostClaims.contains($0.name) }
-      .map { Loss(of: $0, "\(object.title) shrinks, and has whenScaled: Delete") }
+      .map {
+        Loss(of: $0, "\(object.title) shrinks, and has whenScaled: Delete", isSideEffect: true)
+      }
   }
 
   /// Returns the data that is deleted with the live version of a Job or a Pod.
@@ -112,7 +116,7 @@ package struct StoredData: Sendable {
 
     var loss: Loss {
       let doubt: String? = unread.map { "it may go too: the API cannot read its owner \($0.title)" }
-      return Loss(of: object, doubt ?? "it goes with \(root.title)")
+      return Loss(of: object, doubt ?? "it goes with \(root.title)", isSideEffect: true)
     }
   }
 
@@ -175,11 +179,12 @@ package struct StoredData: Sendable {
 }
 
 extension Loss {
-  fileprivate init(of object: APIObject, _ detail: String) {
+  fileprivate init(of object: APIObject, _ detail: String, isSideEffect: Bool) {
     self.init(
       object.isSecret ? .deletedSecret : .deletedVolume,
       TerminalText.escape(object.title),
-      detail: TerminalText.escape(detail)
+      detail: TerminalText.escape(detail),
+      isSideEffect: isSideEffect
     )
   }
 }

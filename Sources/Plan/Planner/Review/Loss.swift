@@ -30,11 +30,14 @@ package struct Loss: Sendable, Hashable, Encodable {
   package let name: String
   /// What is lost, or why: `it goes with statefulset/db`.
   package let detail: String
+  /// Whether neither the edit nor the command asks for the loss, so that `--yes` does not cover it.
+  package let isSideEffect: Bool
 
-  package init(_ kind: Kind, _ name: String, detail: String) {
+  package init(_ kind: Kind, _ name: String, detail: String, isSideEffect: Bool = false) {
     self.kind = kind
     self.name = name
     self.detail = detail
+    self.isSideEffect = isSideEffect
   }
 }
 
@@ -123,6 +126,20 @@ extension ClusterPlan {
       "--no-destroy refuses this plan, because a part of it cannot be undone",
       why: losses.map(\.description).joined(separator: "\n"),
       remedy: "correct the spec; or, if you want this, run `kubewright up` without --no-destroy"
+    )
+  }
+
+  /// Checks that the plan can be approved unread.
+  /// - Throws: `Failure` (`state`) if it has a loss that the user has not asked for.
+  package func requireNoSideEffects() throws {
+    let unasked: [Loss] = losses.filter(\.isSideEffect)
+    guard !unasked.isEmpty else { return }
+    throw Failure(
+      .state,
+      "--yes does not cover this plan, because it destroys more than you have asked for",
+      why: unasked.map(\.description).joined(separator: "\n"),
+      remedy: "if you want this, run the command in a terminal without --yes\n  for `up`, you can "
+        + "also review `kubewright plan --save FILE`, and run `kubewright up --plan FILE`"
     )
   }
 }

@@ -35,7 +35,8 @@ extension ObservedState {
         .deletedData,
         "\(host.host):\(rebuild.containerdRoot)",
         detail: "the containers and images of other software, if containerd's database is "
-          + "damaged; containerd does not answer"
+          + "damaged; containerd does not answer",
+        isSideEffect: true
       )
     }
   }
