@@ -86,6 +86,35 @@ import Foundation
     )
   }
 
+  /// `key` is the token signing key on the only host; nil for a new machine.
+  @Test(arguments: ["saved", "newer", nil] as [String?])
+  func revokedKeysNeverReturnSilently(key: String?) throws {
+    let (validation, cluster) = try Self.validation { cluster, _ in
+      let roles: Set<Role> = [.etcd, .controlPlane]
+      cluster.hosts = [
+        HostSpec(name: "a", ssh: SSHSpec(address: "a"), nodeIP: IPAddress(raw: 1), roles: roles)
+      ]
+    }
+    var facts = HostFacts(hostname: "a")
+    facts.manifestCluster = key == nil ? nil : cluster.name
+    facts.tokenKey = key.map { Digest(of: $0) }
+    let keys = ObservedState.Keys(authority: Digest(of: "CA"), tokens: [Digest(of: "saved")])
+    let observedState = ObservedState(cluster).with(facts: ["a": facts]).with(keys)
+    let now = Timestamp(seconds: 0)
+    let record = try RestoreRecord(
+      .snapshot(host: "a", path: "/s.db"),
+      of: observedState,
+      replacing: EtcdClusters([:], recorded: EtcdIdentity()),
+      mayContinue: false,
+      at: now
+    )
+    let plan = try Planner.plan(observedState, restoring: record, validation, at: now)
+    let unasked: [String] = plan.losses.filter(\.isSideEffect).map(\.name)
+    #expect(unasked == (key == "newer" ? ["the hosts' token signing key"] : []))
+    let warns: Bool = plan.warnings.contains { $0.contains("kubewright revoke") }
+    #expect(warns == (key == nil))
+  }
+
   @Test func thePlanSaysWhatComesBackAndWhatVanishes() throws {
     let (validation, cluster) = try Self.validation { _, _ in }
     try validation.check(for: cluster)

@@ -21,6 +21,7 @@ extension Planner {
     plan.steps = order.preparation + order.switching
     plan.restored = validation.lines(at: now)
     plan.warnings += validation.warnings(for: observedState.cluster) + regressedNodes(observedState)
+    plan.warnings += unconfirmedKeys(observedState)
     plan.losses = validation.losses + newerKeys(observedState) + plan.losses
     return plan
   }
@@ -41,7 +42,7 @@ extension Planner {
   /// Returns a loss for each key or CA that the hosts have, but the state directory lacks.
   ///
   /// `up` refuses such an outdated directory. A restore accepts it, because an old backup may be
-  /// all that is left.
+  /// all that is left. The user has asked for the old data, but not for keys that may be revoked.
   private static func newerKeys(_ observedState: ObservedState) -> [Loss] {
     guard let keys = observedState.keys else { return [] }
     let cluster = observedState.cluster
@@ -52,9 +53,28 @@ extension Planner {
       ("CA", TrustedAuthority.fault(of: observedState.hosts, observedState.manifests)),
     ]
     return found.filter { $0.fault != nil }.map {
-      Loss(.discarded, "the hosts' \($0.name)", detail: "use a newer state directory to keep it")
+      Loss(
+        .discarded,
+        "the hosts' \($0.name)",
+        detail: "an older one returns, even if it was revoked; use a newer backup or state "
+          + "directory, or \(revokeAgain)",
+        isSideEffect: true
+      )
     }
   }
+
+  /// Returns a warning if no control plane has keys to compare with.
+  private static func unconfirmedKeys(_ observedState: ObservedState) -> [String] {
+    guard observedState.names(with: .controlPlane).allSatisfy(observedState.isNew) else {
+      return []
+    }
+    return [
+      "new hosts cannot tell whether the cluster's keys were revoked after they were saved; if "
+        + "they were, \(revokeAgain)"
+    ]
+  }
+
+  private static let revokeAgain: String = "run `kubewright revoke --operator` after the restore"
 }
 
 extension ObservedState {

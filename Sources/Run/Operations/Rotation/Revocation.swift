@@ -260,7 +260,13 @@ struct Revocation: Sendable {
         isServer,
         "Bindings, webhooks and workloads that the holder has created as an administrator; the audit log lists them."
       ),
-      (true, "Your backups, which have the revoked keys: run `kubewright backup`."),
+      (
+        true,
+        """
+        Your backups, which have the revoked keys: run `kubewright backup`, and delete the older \
+        ones, because a restore from them can bring those keys back.
+        """
+      ),
     ]
     return lines.filter(\.applies).map(\.text)
   }
