@@ -17,10 +17,10 @@ struct ResetCommand: ConsoleCommand {
     commandName: "reset",
     abstract: "Remove the cluster and its data from the hosts.",
     discussion: """
-      Removes everything that Kubewright put on the hosts. The state directory with the keys stays, so \
-      that up can create the same cluster again; --forget removes it too, and the context that \
-      kubeconfig --merge added. With --host the cluster continues without that host: its member \
-      leaves etcd, and its node is deleted.
+      Removes everything that Kubewright put on the hosts, but not the data in local and hostPath \
+      volumes. The state directory with the keys stays, so that up can create the same cluster \
+      again; --forget removes it too, and the context that kubeconfig --merge added. With --host \
+      the cluster continues without that host: its member leaves etcd, and its node is deleted.
       """
   )
 

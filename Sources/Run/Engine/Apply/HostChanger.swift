@@ -211,7 +211,9 @@ struct HostChanger: Sendable {
         )
       }
       await journal.add(.removed, host: host)
-      await events(.note("\(host): everything is removed"))
+      await events(
+        .note("\(host): the cluster is removed; data in local and hostPath volumes stays")
+      )
     }
   }
 
