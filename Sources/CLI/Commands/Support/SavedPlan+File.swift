@@ -37,6 +37,8 @@ extension SavedPlan {
   }
 
   func write(to file: String) throws {
-    try AtomicFile.write(Array((try jsonText(self) + "\n").utf8), to: file, mode: 0o644)
+    // Without a key, the digest lets its readers guess the passwords in the spec's files.
+    let bytes: [UInt8] = Array((try jsonText(self) + "\n").utf8)
+    try AtomicFile.write(bytes, to: file, mode: files?.method == .scrypt ? 0o600 : 0o644)
   }
 }
