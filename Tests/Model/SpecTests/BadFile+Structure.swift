@@ -29,7 +29,7 @@ extension BadFile {
         ("podCIDR", "podCidr")
       ],
       expected: [
-        "c.yaml:11:5: error: spec.network.podCidr: is unknown (allowed: podCIDR, serviceCIDR, nodePrefix, nodePorts, dnsDomain, trustedSources, clusterPorts, mtu, cni, policy, proxy, httpProxy); did you mean 'podCIDR'?"
+        "c.yaml:11:5: error: spec.network.podCidr: is unknown (allowed: podCIDR, serviceCIDR, nodePrefix, nodePorts, dnsDomain, trustedSources, clusterPorts, podFirewall, allowCloudMetadata, mtu, cni, policy, proxy, httpProxy); did you mean 'podCIDR'?"
       ]
     ),
     Self(

@@ -59,6 +59,14 @@ enum NetworkModel {
     .defaulted("clusterPorts", \.network.clusterPorts, .distinct(.clusterPort), change: .applied) {
       "Further ports that only hosts, pods and `trustedSources` reach; firewalls open them."
     },
+    .defaulted("podFirewall", \.network.hasPodFirewall, .bool, change: .applied) {
+      "Whether only pods, nodes and `trustedSources` may connect to the addresses of pods and to "
+        + "cluster IPs. Published ports stay open."
+    },
+    .defaulted("allowCloudMetadata", \.network.allowsCloudMetadata, .bool, change: .applied) {
+      "Whether pods may reach a cloud's metadata service, which has the node's credentials and "
+        + "user data. Pods with `hostNetwork` always may."
+    },
     .optional(
       "mtu",
       \.network.mtu,

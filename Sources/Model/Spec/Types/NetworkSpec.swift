@@ -22,6 +22,10 @@ package struct NetworkSpec: Sendable, Equatable {
   package var trustedSources: [CIDR] = []
   /// Further ports that firewalls open for hosts and pods.
   package var clusterPorts: [ClusterPort] = []
+  /// Whether nodes drop new connections from outside the cluster to pods and cluster IPs.
+  package var hasPodFirewall: Bool = true
+  /// Whether pods may reach the metadata service of a cloud.
+  package var allowsCloudMetadata: Bool = false
   /// The MTU of pods; nil to derive it from each node's interface.
   package var mtu: Int?
   /// A patch for kube-proxy's configuration.
