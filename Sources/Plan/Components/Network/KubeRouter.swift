@@ -33,7 +33,32 @@ package enum KubeRouter: Component {
     // Resources are removed in reverse order, so the rules are removed after kube-router stops.
     let own: [Resource] = [.footprint(footprint), binary] + credentials.files
     return CertificateFiles.directories(context).staged(.prepare)
-      + (own + [file, Resource.unit(service)]).staged(.workers)
+      + (own + inputWatcher(context) + [file, Resource.unit(service)]).staged(.workers)
+  }
+
+  private static let inputUnit: String = "kubewright-router-input.service"
+
+  /// Returns a service that keeps kube-router from accepting pods' packets before the host's
+  /// firewall has seen them.
+  private static func inputWatcher(_ context: HostContext) -> [Resource] {
+    let network: NetworkSpec = context.cluster.network
+    guard network.hasPodFirewall else { return [] }
+    let reason = "The host's firewall applies to its own pods, despite kube-router."
+    let path = "/usr/local/libexec/kubewright-router-input"
+    let tools: [String] = network.byFamily.map { $0.isIPv6 ? "ip6tables" : "iptables" }
+    let unit = UnitFile(
+      name: inputUnit,
+      description: "The host's firewall for packets that kube-router allows",
+      after: [PodRoutes.unit],
+      command: [path] + tools,
+      service: UnitFile.alwaysRestarted
+    )
+    let text = String(decoding: PackageResources.router_input_sh, as: UTF8.self)
+    let files: [Resource] = [
+      .file(File(path: path, text: text, mode: 0o755, reason: reason)),
+      .file(unit.file(reason: reason)),
+    ]
+    return files + [.unit(Unit(name: unit.name, dependsOn: files.dependencies, reason: reason))]
   }
 
   package static func renewable(_ context: HostContext) throws -> [StagedResource] {
@@ -88,10 +113,13 @@ package enum KubeRouter: Component {
     for family in network.isDualStack ? [" first", " second"] : [""] {
       service.append(("ExecStartPre", "\(Layout.networkScript) guard\(family)"))
     }
+    var after: [String] = ["network.target", PodRoutes.unit, "\(KubeProxy.name).service"]
+    // This also restarts kube-router when that service is removed, which restores its own rule.
+    if network.hasPodFirewall { after.append(inputUnit) }
     return UnitFile(
       name: unit,
       description: "Firewall for NetworkPolicy",
-      after: ["network.target", PodRoutes.unit, "\(KubeProxy.name).service"],
+      after: after,
       command: command,
       service: service
     )

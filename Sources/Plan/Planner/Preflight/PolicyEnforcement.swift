@@ -36,7 +36,8 @@ package enum PolicyEnforcement: Sendable {
     return "these \(effect): \(TerminalText.escape(names))\(rest)"
   }
 
-  /// Returns a warning if kube-router starts on hosts with a firewall.
+  /// Returns a warning if kube-router starts on hosts with a firewall, for a cluster without
+  /// `network.podFirewall`.
   package static func firewallWarning(_ hosts: [HostState], facts: [String: HostFacts]) -> String? {
     let names = hosts.filter { host in
       facts[host.host]?.hasFirewall == true
@@ -44,7 +45,7 @@ package enum PolicyEnforcement: Sendable {
     }.map(\.host)
     guard !names.isEmpty else { return nil }
     return "with kube-router, pods on \(PackageChecks.list(names)) may reach ports of their own "
-      + "node that its firewall closes: forbid that with egress policies (docs/pod-networks.md)"
+      + "node that its firewall closes: set `network.podFirewall: true`"
   }
 
   /// Returns why a worker cannot run kube-router; nil if it can, or if the host is not a worker.

@@ -112,10 +112,9 @@ struct ImpactReader {
   }
 
   private func policyWarnings(_ observedState: ObservedState) async throws -> [String] {
-    let firewall: String? = PolicyEnforcement.firewallWarning(
-      observedState.hosts,
-      facts: observedState.facts
-    )
+    let firewall: String? =
+      observedState.cluster.network.hasPodFirewall
+      ? nil : PolicyEnforcement.firewallWarning(observedState.hosts, facts: observedState.facts)
     guard
       let change = PolicyEnforcement(
         observedState.hosts,
