@@ -264,10 +264,10 @@ import Values
     fixture.cluster.network.cni = .none
     let resources = try fixture.resources("alpha")
     #expect(!resources.contains { $0.resource.id.name.contains("cni") })
-    // Workers forward all traffic; nothing else changes.
+    // Workers forward all traffic, except to a cloud's metadata.
     let script = resources.text("/usr/local/libexec/kubewright-network")
     #expect(script.contains("iptables -w -P FORWARD ACCEPT"))
-    #expect(!script.contains("KUBEWRIGHT-") && !script.contains("start_filters"))
+    #expect(!script.contains("\nKUBEWRIGHT-PODS ") && !script.contains("start_filters"))
     let others = try fixture.resources("beta").map(\.resource.id.name)
     #expect(!others.contains { $0.contains("kubewright-") && !$0.contains("kubewright-etcd-") })
   }
@@ -287,7 +287,7 @@ import Values
       #expect(
         Set(units.map(\.name)).subtracting([
           "chrony.service", PodRoutes.unit, "kubewright-routes-watch.timer",
-          "kubewright-etcd-snapshot.timer",
+          "kubewright-etcd-snapshot.timer", "kubewright-router-input.service",
         ])
           == Set(fixture.cluster.services(on: host).map(\.unit))
       )

@@ -30,6 +30,7 @@ import Values
       PATH=$PATH:/usr/sbin
       mkdir /etc/alternatives
       ln -s /usr/sbin/iptables-nft /etc/alternatives/iptables
+      ln -s /usr/sbin/iptables-nft-restore /etc/alternatives/iptables-restore
       ip link set lo up
       ip addr add 10.0.0.13/32 dev lo
       look() { iptables -w -S FORWARD; }
@@ -140,7 +141,7 @@ import Values
     #expect(said[1].hasPrefix("\(chain) lacks ") && said[1].hasSuffix("-j DROP") && said[2] == "1")
     #expect(said[4] == "FORWARD lacks -j \(chain)" && said[5] == "1")
     #expect(said[7].hasPrefix("no route to ") && said[8] == "1")
-    #expect(said[10] == "FORWARD lacks -j \(chain)" && said[11] == "1")
+    #expect(said[10].hasPrefix("KUBEWRIGHT-NODES differs") && said[11] == "1")
   }
 
   private static let iptables = """
@@ -161,6 +162,8 @@ import Values
     let script = resources.text("/usr/local/libexec/kubewright-network")
     try sandbox.write(script.replacing(list, with: routes), to: "/network", mode: 0o755)
     try sandbox.write(resources.text(list), to: routes)
+    let nodes = "/local/libexec/kubewright-nodes"
+    try sandbox.write(resources.text("/usr\(nodes)"), to: nodes)
     return sandbox
   }
 

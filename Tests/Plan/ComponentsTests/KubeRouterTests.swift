@@ -62,7 +62,7 @@ import Values
       iptables -t mangle -F KUBEWRIGHT-GUARD-INPUT
       $network mend >/dev/null
       { iptables -S INPUT; iptables -S FORWARD; } | sed -n 's/.* -j //p'
-      iptables -t mangle -S | sed -n 's/ -m ...//; s/ -j DROP//p' | sed 's/.*GUARD-//' | LC_ALL=C sort
+      iptables -t mangle -S | grep GUARD | sed -n 's/ -m ...//; s/ -j DROP//p' | sed 's/.*GUARD-//' | LC_ALL=C sort
       """
     )
     #expect(
@@ -110,7 +110,8 @@ import Values
     #expect(
       result.lines == [
         "KUBE-CLUSTER-IP", ":KUBE-SERVICES", ":KUBEWRIGHT-FORWARD", ":KUBEWRIGHT-INPUT",
-        ":KUBEWRIGHT-MASQ", ":KUBEWRIGHT-NODES",
+        ":KUBEWRIGHT-MASQ", ":KUBEWRIGHT-METADATA", ":KUBEWRIGHT-NODES", ":KUBEWRIGHT-PODS",
+        ":KUBEWRIGHT-SOURCES",
       ]
     )
   }

@@ -119,7 +119,7 @@ import Values
       "10.0.0.12": Self.server, "10.9.0.12": Self.server, "10.0.0.20": Self.server,
       "10.0.0.21": Self.server, "192.0.2.9": Self.server, "10.0.0.13": Self.node,
       "10.244.0.7": Self.node, "10.0.0.99": Self.other, "172.17.0.1": Self.other,
-      "fd00:1::abcd": Self.server, "fd00:2::1": Self.other,
+      "fd00:1::2": Self.server, "fd00:1::abcd": "2379 2380 6443", "fd00:2::1": Self.other,
       // The host's own rule.
       "192.0.2.50": Self.node,
     ]
@@ -153,7 +153,7 @@ import Values
     )
     #expect(reached == expected)
     let unit = try fixture.resources("alpha").text("/etc/systemd/system/\(PodRoutes.unit)")
-    #expect(unit.contains("\nBefore=etcd.service kube-proxy.service\n"))
+    #expect(unit.contains("\nBefore=etcd.service kube-proxy.service kubelet.service\n"))
   }
 
   @Test(arguments: [(CNIType.none, "9100"), (.cilium, "4240 9100"), (.calico, "5473 9100")])

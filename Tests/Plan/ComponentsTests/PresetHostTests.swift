@@ -20,9 +20,7 @@ struct PresetHostTests {
     let changed: [String] = after.files.filter { before.file($0.path)?.bytes != $0.bytes }.map(
       \.path
     )
-    let units: String = "/etc/systemd/system/kubewright-routes"
     let expected: Set<String> = [
-      "\(units).service",
       "/usr/local/libexec/kubewright-network", "/usr/local/libexec/kubewright-nodes",
     ]
     #expect(Set(changed) == expected)

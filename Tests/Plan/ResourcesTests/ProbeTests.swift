@@ -149,6 +149,22 @@ import Values
     #expect(facts.smallMTUs == ["198.51.100.1": 1450, "198.51.100.2": 1450])
   }
 
+  @Test("the networks of temporary addresses are found") func temporarySubnets() async throws {
+    let links = """
+      for number in 1 2; do
+        ip link add net$number type veth peer name peer$number
+        echo 2 >/proc/sys/net/ipv6/conf/net$number/use_tempaddr
+        ip link set peer$number up; ip link set net$number up
+      done
+      ip addr add 2001:db8:1::1/64 dev net1 nodad mngtmpaddr
+      ip addr add 2001:db8:2::1/64 dev net2 nodad
+
+      """
+    let result = try await Sandbox().run(links + Probe.script())
+    let facts = try Probe.parse(result.output).facts
+    #expect(facts.temporarySubnets?.map(\.description) == ["2001:db8:1::/64"], "\(result.error)")
+  }
+
   @Test("addresses that no connection comes from are found", arguments: Userland.allCases)
   func hiddenAddresses(_ userland: Userland) async throws {
     let links = """

@@ -27,6 +27,8 @@ spec:
           HCLOUD_NETWORK: {value: shop}
           # flannel connects the pods.
           HCLOUD_NETWORK_ROUTES_ENABLED: {value: "false"}
+          # This check reads the server's metadata, which pods cannot reach.
+          HCLOUD_NETWORK_DISABLE_ATTACHED_CHECK: {value: "true"}
           HCLOUD_LOAD_BALANCERS_LOCATION: {value: fsn1}
           HCLOUD_LOAD_BALANCERS_USE_PRIVATE_IP: {value: "true"}
           HCLOUD_LOAD_BALANCERS_DISABLE_PRIVATE_INGRESS: {value: "true"}

@@ -36,6 +36,8 @@ package struct HostFacts: Sendable, Equatable, Codable {
   /// Addresses that the host does not use as source addresses, such as those of a switch's loopback
   /// interface; nil if there are none.
   package var hiddenAddresses: [IPAddress]?
+  /// The /64 networks in which the host has temporary IPv6 addresses; nil if there are none.
+  package var temporarySubnets: [CIDR]?
   package var hasDefaultRoute: Bool
   /// The default route for IPv6; nil without one.
   package var ipv6Route: IPv6Route?

@@ -176,6 +176,11 @@ struct ProbeReader {
       var addresses = found.hiddenAddresses ?? []
       Self.append(address, to: &addresses)
       found.hiddenAddresses = addresses
+    case "temporary-address":
+      guard let address = IPAddress(value), address.family == .ipv6 else { return }
+      var subnets = found.temporarySubnets ?? []
+      Self.append(CIDR(base: address, prefix: 64), to: &subnets)
+      found.temporarySubnets = subnets
     case "default-route": found.hasDefaultRoute = true
     case "ipv6-route":
       found.ipv6Route = value == "lasting" ? .lasting : .advertised(on: String(value.prefix(15)))

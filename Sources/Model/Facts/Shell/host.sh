@@ -143,6 +143,7 @@ address() {
   case $1:$4:$row in inet:inet:* | inet6:inet6:*' scope global'*) ;; *) return 0 ;; esac
   printf 'address %s\n' "$5"
   case $3 in docker0 | kube-ipvs0) ;; *) printf 'subnet %s\n' "$5" ;; esac
+  case $row in *' temporary '*) printf 'temporary-address %s\n' "${5%/*}" ;; esac
   # An interface of kube-proxy may have thousands of addresses.
   [ "$3" = "$last" ] || small_mtu "$3"
   last=$3

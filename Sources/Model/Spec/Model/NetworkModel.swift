@@ -53,8 +53,9 @@ enum NetworkModel {
       .distinct(.network(example: "192.0.2.8/32")),
       change: .applied
     ) {
-      "Networks outside the cluster that may connect to the ports that only the cluster reaches, "
-        + "such as those of your monitoring. On hosts without a firewall, that includes VXLAN."
+      "Networks outside the cluster that may connect to pods, cluster IPs and the ports that only "
+        + "the cluster reaches, such as those of your monitoring. On hosts without a firewall, that "
+        + "includes VXLAN."
     },
     .defaulted("clusterPorts", \.network.clusterPorts, .distinct(.clusterPort), change: .applied) {
       "Further ports that only hosts, pods and `trustedSources` reach; firewalls open them."

@@ -7,7 +7,8 @@ import Values
 /// The addresses from which the hosts of a cluster connect to each other.
 ///
 /// All addresses of a host are included, because its routes decide which one is the source. With
-/// IPv6 the whole /64 is included, because hosts also use temporary addresses in it.
+/// IPv6 the whole /64 is included, because hosts also use temporary addresses in it. The pod
+/// firewall must keep out neighbours, so with it `nodes` has a /64 only for a host that does so.
 struct ClusterSourceAddresses: Sendable {
   /// The source addresses of etcd members and API servers.
   let servers: [CIDR]
@@ -27,18 +28,28 @@ struct ClusterSourceAddresses: Sendable {
             && !inner.contains { $0.contains(address) } && address != found?.keepalived?.virtualIP
         }
     }
-    func sources(_ addresses: [IPAddress]) -> [CIDR] {
+    func wide(_ address: IPAddress) -> CIDR {
+      CIDR(base: address, prefix: address.family == .ipv6 ? 64 : 32)
+    }
+    func narrow(_ address: IPAddress, _ found: HostFacts?) -> CIDR {
+      let isTemporary: Bool = found?.temporarySubnets?.contains(wide(address)) == true
+      return network.hasPodFirewall && !isTemporary ? CIDR(only: address) : wide(address)
+    }
+    func sources(_ networks: [CIDR]) -> [CIDR] {
       let families = network.podCIDRs.all.map(\.family)
-      let networks = addresses.filter { families.contains($0.family) }
-        .map { CIDR(base: $0, prefix: $0.family == .ipv6 ? 64 : 32) }
-      return Set(networks).sorted { $0.base < $1.base }
+      return Set(networks).filter { families.contains($0.family) }
+        .sorted { $0.base == $1.base ? $0.prefix < $1.prefix : $0.base < $1.base }
     }
     servers = sources(
       hosts.filter { !$0.servedRoles(by: facts[$0.name]).isDisjoint(with: [.etcd, .controlPlane]) }
-        .flatMap(addresses)
+        .flatMap(addresses).map(wide)
     )
     apiServers = hosts.filter { $0.servedRoles(by: facts[$0.name]).contains(.controlPlane) }
-    nodes = sources(hosts.flatMap(addresses) + others.flatMap(\.address.all))
+    let ofHosts: [CIDR] = hosts.flatMap { (host: HostSpec) -> [CIDR] in
+      addresses(host).map { narrow($0, facts[host.name]) }
+    }
+    let ofOthers: [CIDR] = others.flatMap(\.address.all).map { narrow($0, nil) }
+    nodes = sources(ofHosts + ofOthers)
   }
 }
 
@@ -54,14 +65,17 @@ extension HostSpec {
 }
 
 extension ClusterSpec {
+  /// Whether the rules of some host name the addresses of the other hosts.
+  package func filtersSources(_ facts: [String: HostFacts]) -> Bool {
+    closesPorts || limitsPodSources || facts.values.contains(where: \.hasFirewall)
+  }
+
   /// Returns a warning for each host that reports addresses that other hosts' firewalls do not
   /// allow yet.
   package func newSourceWarnings(facts: [String: HostFacts], recorded: [String: HostFacts])
     -> [String]
   {
-    guard hosts.count > 1, closesPorts || facts.values.contains(where: \.hasFirewall) else {
-      return []
-    }
+    guard hosts.count > 1, filtersSources(facts) else { return [] }
     return hosts.compactMap { host -> String? in
       guard facts[host.name]?.manifestCluster == name, recorded[host.name] != nil else {
         return nil

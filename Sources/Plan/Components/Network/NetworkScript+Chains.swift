@@ -42,17 +42,9 @@ extension NetworkScript {
       EOF
       }
 
-      \(Shell.library(PackageResources.filter_rules_sh))
-
       start_filters() {
         rules | restore
       \(jumps.joined(separator: "\n"))
-      }
-
-      held() {
-        table=$1 chain=$2
-        shift 2
-        $iptables -w -t "$table" -C "$chain" "$@" 2>/dev/null || { echo "$chain lacks $*"; return 1; }
       }
 
       check_filters() {

@@ -20,6 +20,7 @@ struct NetworkScript {
   /// Whether the script can check for rules and routes that other tools may have removed.
   static func checks(_ context: HostContext) -> Bool {
     checksRoutes(context) || !filters(context).isEmpty || WireGuardLeakFilter.applies(context)
+      || PodFirewall.hasRules(context)
   }
 
   private static func checksRoutes(_ context: HostContext) -> Bool {
@@ -30,7 +31,9 @@ struct NetworkScript {
     let families = context.byFamily
     let filters = Self.filters(families[0])
     // In start order.
-    var filtering = (context.needsNodeList ? ["nodes"] : []) + (filters.isEmpty ? [] : ["filters"])
+    var filtering: [String] = context.needsNodeList ? ["nodes"] : []
+    if PodFirewall.applies(context) { filtering.append("pod_firewall") }
+    if !filters.isEmpty { filtering.append("filters") }
     if WireGuardLeakFilter.applies(context) { filtering.insert("fallback", at: 0) }
     if families.count == 1, context.needsNodeList { filtering.append("other_family") }
     if KubeRouter.runs(context) { filtering.append("router") }
@@ -108,23 +111,26 @@ struct NetworkScript {
     }
     var filtering: [String] =
       filters.isEmpty ? [] : [filterFunctions(filters + WireGuardLeakFilter.filters(context))]
+    if !filters.isEmpty || PodFirewall.applies(context) {
+      filtering.insert(Shell.library(PackageResources.filter_rules_sh) + "\n", at: 0)
+    }
+    if PodFirewall.applies(context) { filtering.append(PodFirewall.functions(context)) }
     if WireGuardLeakFilter.applies(context) {
       filtering.append(WireGuardLeakFilter.functions(context))
     }
     if SwitchFilter.applies(context) { filtering.append(SwitchFilter.functions(for: filters)) }
     if PodTunnels.applies(context) { filtering.append(PodTunnels.functions(context)) }
-    if isOnly, context.needsNodeList { filtering.append(PortLimits.otherFamilyFunctions(context)) }
     if KubeRouter.runs(context) { filtering.append(KubeRouter.functions(beside: filters, context)) }
     // Each IP family has its own FORWARD policy, so its previous value is recorded separately.
     let record =
       isOnly || !context.cluster.network.isIPv6 ? "" : "was_dropped=$was_dropped-ipv6\n"
-    return
-      ([binaries(context) + "\n" + routes(context, isOnly: isOnly)]
-      + filtering
-      + (repairsProxy(context) ? [Shell.library(PackageResources.mend_proxy_sh) + "\n"] : [])
-      + (context.needsNodeList ? [nodeFunctions(context)] : [])
-      + (PodRoutes.forwardsAll(context) ? [policyFunctions + record] : []))
-      .joined(separator: "\n")
+    var all: [String] = [binaries(context) + "\n" + routes(context, isOnly: isOnly)] + filtering
+    if repairsProxy(context) { all.append(Shell.library(PackageResources.mend_proxy_sh) + "\n") }
+    if context.needsNodeList { all.append(nodeFunctions(context)) }
+    if PodRoutes.forwardsAll(context) { all.append(policyFunctions + record) }
+    // These come last, because shellcheck takes their `iptables` for that of later functions.
+    if isOnly, context.needsNodeList { all.append(PortLimits.otherFamilyFunctions(context)) }
+    return all.joined(separator: "\n")
   }
 
   /// Returns the rules for kube-proxy's mode `userspace`, which redirects Service traffic to random

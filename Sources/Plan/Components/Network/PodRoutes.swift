@@ -90,6 +90,7 @@ package enum PodRoutes: Component {
   /// Whether the rules must stay active as long as the host has pods or a tunnel.
   static func guardsPods(_ context: HostContext) -> Bool {
     WireGuardLeakFilter.applies(context) || !context.closedWildcardPorts.isEmpty
+      || PodFirewall.hasRules(context)
   }
 
   /// Returns the units that open ports without authentication, or start pods that do.

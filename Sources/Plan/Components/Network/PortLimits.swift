@@ -158,7 +158,7 @@ extension HostContext {
   /// It stays true once a host has the list. A script without the node chain would never flush or
   /// remove that chain.
   var needsNodeList: Bool {
-    facts.paths.contains(Layout.nodeList)
+    facts.paths.contains(Layout.nodeList) || PodFirewall.limitsSources(self)
       || portsToOpen.contains { ![.anyone, .servers].contains(clients(of: $0)) }
   }
 

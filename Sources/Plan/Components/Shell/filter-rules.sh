@@ -15,6 +15,12 @@ jump() {
   $iptables -w -t "$1" -C "$2" -j "$3" 2>/dev/null || $iptables -w -t "$1" -I "$2" 1 -j "$3"
 }
 
+held() {
+  table=$1 chain=$2
+  shift 2
+  $iptables -w -t "$table" -C "$chain" "$@" 2>/dev/null || { echo "$chain lacks $*"; return 1; }
+}
+
 drop() {
   while $iptables -w -t "$1" -D "$2" -j "$3" 2>/dev/null; do :; done
   $iptables -w -t "$1" -F "$3" 2>/dev/null || return 0

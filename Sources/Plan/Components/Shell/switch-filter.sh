@@ -20,7 +20,9 @@ on_switch() (
   case " $* " in *' -C '*' conntrack '*) ;; *) exit "$status" ;; esac
   rule=" $*"
   rule=${rule#* -C }
-  command "$program" $waiting -S "${rule%% *}" | sed 's/ -m [tu][cd]p / /' | grep -qxF -e "-A $rule"
+  table=filter
+  [ "$1" != -t ] || table=$2
+  command "$program" $waiting -t "$table" -S "${rule%% *}" | sed 's/ -m [tu][cd]p / /' | grep -qxF -e "-A $rule"
 )
 
 # with_retries FUNCTION...: EOS may rewrite its filter between two commands, and the second one then finds no chain.

@@ -144,7 +144,8 @@ extension Footprint: HostResource {
   /// A host that stops being a node but stays in the cluster still needs the input chains. The unit
   /// that created them removes them.
   private static func chains(_ prefix: String) -> [String] {
-    prefix == "KUBEWRIGHT-" ? ["FORWARD", "MASQ", "TUNNEL"].map { prefix + $0 } : [prefix]
+    let names: [String] = ["FORWARD", "MASQ", "TUNNEL", "PODS", "SOURCES", "METADATA"]
+    return prefix == "KUBEWRIGHT-" ? names.map { prefix + $0 } : [prefix]
   }
 
   /// Describes what `removal` removes, one line for each kind of item.

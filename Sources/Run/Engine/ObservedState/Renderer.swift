@@ -39,8 +39,7 @@ package struct Renderer: Sendable {
     let hasOutage = !observedState.outage.isEmpty
     // Firewall rules must also allow the hosts that this run does not probe, so use recorded facts.
     let isPartial = facts.count < cluster.hosts.count + previousHosts.count
-    let hasRules = cluster.closesPorts || facts.values.contains(where: \.hasFirewall)
-    let recorded = isPartial && hasRules ? try state.facts() : [:]
+    let recorded = isPartial && cluster.filtersSources(facts) ? try state.facts() : [:]
     let shared = SharedFiles(
       cluster,
       podSubnets: observedState.podSubnets,

@@ -1,0 +1,108 @@
+// SPDX-License-Identifier: Apache-2.0
+
+package import Spec
+import Values
+
+/// Keeps machines outside the cluster away from pods, and pods away from a cloud's metadata.
+///
+/// The rules are in the mangle table, because kube-proxy and kube-router accept packets early in
+/// the filter table. In PREROUTING, packets for published ports are not translated yet, so the
+/// rules do not affect them.
+enum PodFirewall {
+  /// The addresses of metadata services.
+  ///
+  /// Source: canonical/cloud-init, cloudinit/sources; it lacks Google's address for IPv6.
+  private static let metadata: [IPAddress] = [
+    "169.254.169.254",  // most clouds
+    "100.100.100.200",  // Alibaba
+    "168.63.129.16",  // Azure's WireServer
+    "169.254.42.42", "fd00:42::42",  // Scaleway
+    "fd00:ec2::254",  // AWS
+    "fd20:ce::254",  // Google
+    "fd00:c1::a9fe:a9fe",  // Oracle
+    "fd00:a9fe:a9fe::1",  // Akamai
+  ].compactMap { (text: String) in IPAddress(text) }
+
+  /// Whether the network script manages the chains, which includes removing them.
+  ///
+  /// On EKS, pods have addresses of the VPC, and its security groups and hop limit apply.
+  static func applies(_ context: HostContext) -> Bool {
+    context.isWorker && !context.cluster.isEKS
+  }
+
+  /// Whether the host drops packets from outside the cluster for pods and cluster IPs.
+  ///
+  /// With `bridge`, switches are the routers of the pod subnets, which others reach on purpose.
+  static func limitsSources(_ context: HostContext) -> Bool {
+    context.isWorker && context.cluster.limitsPodSources
+      && !(context.isEOS && context.cluster.network.routesPods)
+  }
+
+  static func hasRules(_ context: HostContext) -> Bool {
+    limitsSources(context) || blocksMetadata(context)
+  }
+
+  private static func blocksMetadata(_ context: HostContext) -> Bool {
+    applies(context) && !context.cluster.network.allowsCloudMetadata
+  }
+
+  /// Returns the network script's functions, for the one IP family of `context`.
+  static func functions(_ context: HostContext) -> String {
+    let network: NetworkSpec = context.cluster.network
+    var lines: [String] = []
+    if limitsSources(context) { lines += sourceRules(network).map { "KUBEWRIGHT-PODS \($0)\n" } }
+    if blocksMetadata(context) {
+      lines += metadataRules(network).map { "KUBEWRIGHT-METADATA \($0)\n" }
+    }
+    return """
+      pod_rules() {
+        cat <<'EOF'
+      \(lines.joined())EOF
+      }
+
+      \(Shell.library(PackageResources.pod_firewall_sh))
+
+      """
+  }
+
+  private static func sourceRules(_ network: NetworkSpec) -> [String] {
+    let trusted: [CIDR] = network.trustedSources.filter { $0.family == network.podCIDR.family }
+    var rules: [String] = ["-m conntrack --ctstate RELATED,ESTABLISHED -j RETURN"]
+    for name in ["lo"] + podInterfaces(network) { rules.append("-i \(name) -j RETURN") }
+    for source in [network.podCIDR] + trusted { rules.append("-s \(source) -j RETURN") }
+    for target in [network.podCIDR, network.serviceCIDR] {
+      rules.append("-d \(target) -j KUBEWRIGHT-SOURCES")
+    }
+    return rules
+  }
+
+  /// Returns the interfaces of pods, which may send from addresses outside `podCIDR`: link-local
+  /// ones, or those of a preset's further pools.
+  private static func podInterfaces(_ network: NetworkSpec) -> [String] {
+    switch network.cni {
+    case .cilium: ["lxc+", "cilium_+"]
+    case .calico: ["cali+", "vxlan.calico", "vxlan-v6.calico"]
+    case .bridge, .vxlan, .flannel, .none: network.podNetwork.map { [$0.bridge] } ?? []
+    }
+  }
+
+  /// Returns rules that spare DNS, NTP and replies to health checks, which use the same addresses.
+  private static func metadataRules(_ network: NetworkSpec) -> [String] {
+    let pods: CIDR = network.podCIDR
+    var rules: [String] = [FilterRule(isReply: true, verdict: .leave).iptables]
+    for address in metadata where address.family == pods.family && !pods.contains(address) {
+      rules.append("-s \(pods) -d \(CIDR(only: address)) -p tcp ! --dport 53 -j DROP")
+    }
+    return rules
+  }
+}
+
+extension ClusterSpec {
+  /// Whether workers admit only the cluster to pods and cluster IPs.
+  ///
+  /// The addresses of pods are unknown in a user's pod network. Without kube-proxy, the pod network
+  /// may translate published ports before iptables sees their packets.
+  package var limitsPodSources: Bool {
+    network.hasPodFirewall && !isEKS && network.cni != .none && network.proxyMode != .none
+  }
+}
