@@ -77,6 +77,9 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     [MaintenanceStopped.name, UserDataOutdated.name].contains(rule)
   }
 
+  /// Whether something has stopped working, unlike a protection that is missing.
+  package var isOutage: Bool { severity == .broken && rule != PolicyUnenforced.name }
+
   package var isAboutAnotherRun: Bool { rule == Evidence.runningRule }
 
   package var title: String { (host.map { "\($0): " } ?? "") + what }
@@ -101,7 +104,7 @@ extension [Finding] {
   /// nothing is broken.
   package func explaining(_ error: String) -> Self {
     let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name, HostDrift.name]
-    let causes = filter { !undone.contains($0.rule) }
+    let causes = filter { !undone.contains($0.rule) && $0.rule != PolicyUnenforced.name }
     let isBroken: Bool = causes.filter { $0.rule != ChecksFail.name }.isBroken
     return causes.filter { $0.severity == .broken || !isBroken }.compactMap { finding in
       var finding = finding

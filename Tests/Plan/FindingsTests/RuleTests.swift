@@ -307,6 +307,7 @@ struct RuleTests {
       $0.api?.ignoredDeployments = ["shop/web"]
     },
     Case("service-network-deleted") { $0.api?.hasDeletedServiceNetwork = true },
+    Case("policy-unenforced") { $0.api?.unenforcedPolicies = ["shop/deny"] },
     Case("controller-idle") { $0.api?.ignoredDeployments = ["shop/web"] },
     Case("controller-idle") { $0.api?.ignoredPods = ["shop/web-1"] },
     Case("pods-not-started b") { $0["b"].node?.waitingPods = ["shop/web-1"] },

@@ -94,6 +94,9 @@ extension NetworkSpec {
     return hasIPv6 ? [ipv4, ipv6] : [ipv4]
   }
 
+  /// Whether the pod network is Kubewright's, and has no engine for NetworkPolicy.
+  package var ignoresPolicies: Bool { podNetwork != nil && policy == .none }
+
   /// Whether Kubewright sets the routes between the hosts and the pods of other hosts.
   package var routesPods: Bool { cni == .bridge }
 

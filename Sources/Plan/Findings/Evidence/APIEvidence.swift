@@ -18,6 +18,8 @@ package struct APIEvidence: Sendable {
   package var podError: String?
   /// The names of the NetworkPolicy objects that block traffic in kube-system.
   package var closingPolicies: [String] = []
+  /// The NetworkPolicy objects, as `NAMESPACE/NAME`; read only if nothing enforces them.
+  package var unenforcedPolicies: [String] = []
 
   /// The permissions that the cluster's own components lack.
   package var missingPermissions: [Permission] = []

@@ -7,7 +7,7 @@ import Values
 /// Warns of NetworkPolicy objects that the spec's pod network does not enforce.
 package enum UnenforcedPolicies {
   package static func warnings(among objects: [APIObject], in network: NetworkSpec) -> [String] {
-    guard network.podNetwork != nil, network.policy == .none else { return [] }
+    guard network.ignoresPolicies else { return [] }
     let kind: GroupKind = GroupKind("NetworkPolicy.networking.k8s.io")
     let titles: [String] = objects.filter { $0.groupKind == kind }.map(\.title)
     guard !titles.isEmpty else { return [] }

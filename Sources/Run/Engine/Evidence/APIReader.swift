@@ -81,6 +81,7 @@ struct APIReader: Sendable {
     async let untrusted = optional { () async throws -> [JSONValue] in
       hasSandbox ? try await api.pods(where: UntrustedPods.includes) : []
     }
+    async let policies = optional { try await self.unenforcedPolicies() }
     let others: [APIEvidence.Addon] = reading.take(
       "system Deployments",
       try await deployments
@@ -96,6 +97,7 @@ struct APIReader: Sendable {
     reading.api.hasDeletedServiceNetwork =
       !ranges.isEmpty && ranges.allSatisfy { $0["metadata"]?["deletionTimestamp"] != nil }
     reading.api.untrustedPods = reading.take("untrusted pods", try await untrusted)
+    reading.api.unenforcedPolicies = reading.take("NetworkPolicy objects", try await policies)
     reading.api.ignoredDeployments = reading.take("controllers", try await ignored)
     for node in try await nodes { reading.nodes[node.status.name] = node }
     if hasServers, reading.nodes.values.contains(where: \.evidence.isUninitialized) {
@@ -142,6 +144,16 @@ struct APIReader: Sendable {
       reading.nodes[node]?.evidence.stuckPods.append(pod)
     }
     return reading
+  }
+
+  /// Returns the users' policies, if the pod network is known not to enforce them.
+  private func unenforcedPolicies() async throws -> [String] {
+    guard clients.cluster.network.ignoresPolicies else { return [] }
+    let names: [String] = try await api.skim("/apis/networking.k8s.io/v1/networkpolicies") {
+      let metadata: JSONValue? = $0["metadata"]
+      return "\(metadata?["namespace"]?.string ?? "")/\(metadata?["name"]?.string ?? "")"
+    }
+    return names.filter { !$0.hasPrefix("kubewright-verify-") }
   }
 
   /// Runs a read whose failure or timeout must not abort the diagnosis.

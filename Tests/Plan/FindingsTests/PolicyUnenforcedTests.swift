@@ -1,0 +1,17 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Testing
+
+@testable import Findings
+
+struct PolicyUnenforcedTests {
+  @Test func itIsBrokenButStopsNoPatchAndExplainsNoFailure() {
+    var fixture = ClusterFixture()
+    fixture.api?.unenforcedPolicies = ["shop/deny"]
+    let findings: [Finding] = fixture.findings
+    #expect(findings.isBroken)
+    #expect(findings.map(\.isOutage) == [false])
+    #expect(findings.explaining("an error").isEmpty)
+    #expect(findings.text.contains("shop/deny"))
+  }
+}
