@@ -12,6 +12,8 @@ kubernetes, etcd, charts, sources = sys.argv[1:]
 cluster = yaml.safe_load(sys.stdin)
 spec = cluster["spec"]
 spec["kubernetes"]["version"] = kubernetes
+# Only the internet has kube-router.
+spec["network"]["policy"] = "none"
 spec["etcd"] = {"version": etcd}
 spec["artifacts"] = {"sources": yaml.safe_load(sources)}
 (chart,) = spec["charts"]

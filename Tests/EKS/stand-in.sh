@@ -25,10 +25,12 @@ keep_logs() {
 
 at_exit 'stand_in_down; keep_logs'
 
-# The lab's first host alone, as etcd and control plane, with EKS's own service network.
+# The lab's first host alone, as etcd and control plane, with EKS's own service network. EKS restricts no pods.
 control_plane_spec() {
   lab spec --kubernetes "$kubernetes" "$@" | awk -v services="$service_network" '
     /^metadata:/ {print "metadata: {name: eks}"; next}
+    /^  controlPlane:/ {sub(/[{]/, "{podSecurity: privileged, ")}
+    /^  network:/ {next}
     /^  hosts:/ {print "  network: {serviceCIDR: \"" services "\", cni: {type: none}}"}
     /^    - name:/ {hosts++}
     hosts > 1 {next}

@@ -85,7 +85,8 @@ write_spec() {
   {
     printf 'apiVersion: kubewright/v1alpha1\nkind: Cluster\nmetadata: {name: wan}\nspec:\n'
     printf '  %s\n' "kubernetes: {version: v$1}" "etcd: {version: $(etcd_release)}" \
-      'addons: {dns: {type: none}}' "${3:-}" "artifacts: {$(stand_in_digests), delivery: ${4:-download}}" hosts:
+      'addons: {dns: {type: none}}' 'network: {policy: none}' "${3:-}" \
+      "artifacts: {$(stand_in_digests), delivery: ${4:-download}}" hosts:
     for node in $nodes; do
       address=$network.1${node#node-} roles=worker
       [ "${node#node-}" -gt "$2" ] || roles='etcd, control-plane, worker'

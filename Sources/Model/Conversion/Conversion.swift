@@ -66,21 +66,24 @@ package struct Conversion: Sendable {
     guard let root = documents.first else { throw Self.unknown(inputs) }
     let tool = try kind.init(documents: documents, files: inputs)
     var draft = SpecDraft()
-    // The spec's default is stricter for old releases, and the cluster's pods must keep starting.
+    // The spec's default is stricter, and the cluster's pods must keep starting.
     draft.set(SpecDraft.controlPlane["podSecurity"], "privileged")
     Self.setRelease(tool.version, chosen: choices.release, root: root, &draft)
     try Task.checkCancellation()
     try tool.convert(into: &draft, choices: choices)
     NetworkConverter.withdrawPreviousDNS(in: &draft)
     PodNetworkConverter.warnOfCalicosDataPlane(at: root, in: &draft)
-    let pki = SpecPath("pki")
-    let hasLifetimes: Bool = draft.has(pki["leafHours"]) || draft.has(pki["authorityHours"])
-    if !hasLifetimes { draft.set(pki["hostHours"], .integer(SpecExample.hostHours)) }
+    // flannel alone has ignored the cluster's policies, which may block its workloads.
+    let policy: SpecPath = SpecDraft.network["policy"]
+    if draft.value(at: SpecDraft.network["cni"]["type"]) == "flannel", !draft.has(policy) {
+      draft.set(policy, "none")
+    }
     draft.remark(
       root,
       routine: "stricter defaults",
       "the new cluster is stricter: by default it encrypts secrets, keeps an audit log, refuses "
-        + "externalIPs, and gives pods a seccomp profile and a limit of processes (docs/security.md)"
+        + "externalIPs, filters the traffic of pods, and gives them a seccomp profile and a limit "
+        + "of processes (docs/security.md)"
     )
     let own = tool.name?.text.map(Self.label)
     let cluster = choices.name ?? own ?? "my-cluster"
@@ -119,10 +122,8 @@ package struct Conversion: Sendable {
     privateFiles = draft.files.keys.filter { !draft.publicFiles.contains($0) }.sorted()
     let sorted = NoteSummary(notes, topics: draft.sourceSettings.topics)
     summary = sorted.condensed + sorted.overview(at: root.position)
-    let lifetime: [String] = hasLifetimes ? [] : ["pki.hostHours: \(SpecExample.hostHoursNote)"]
     let comments: [String] =
-      ["Converted from \(kind.title) by `kubewright init`."] + lifetime
-      + sorted.comments
+      ["Converted from \(kind.title) by `kubewright init`."] + sorted.comments
     text =
       comments.map { "# \(TerminalText.escape($0))\n" }.joined()
       + SpecText.text(name: cluster, spec: SpecText.withDefaults(spec))

@@ -94,7 +94,12 @@ package struct ClusterSession: Sendable {
     async throws
   {
     let basis: SessionSource.Basis = try SessionSource.Basis(state)
-    var keys: HostKeys = try HostKeys(of: source.spec, state: state)
+    var kept: [SafeDefault] = basis.keptDefaults
+    // The workloads in a backup need the values that their cluster had.
+    if case .restoring(let backup?) = lookup {
+      kept += try StateDirectory(unpackedIn: backup).read().keptDefaults ?? []
+    }
+    var keys: HostKeys = try HostKeys(of: source.spec.keeping(kept), state: state)
     let listed: Fleet = source.fleet(of: keys.spec.hosts)
     if lookup.asksHosts { try await keys.askNewHosts(in: listed) }
     let addresses: HostAddresses = try await HostAddresses.find(

@@ -16,12 +16,14 @@ final class SessionSource: Sendable {
     private let hosts: [KnownHost]
     private let addresses: [String: ChosenAddress]?
     private let patch: KubernetesVersion?
+    let keptDefaults: [SafeDefault]
 
     init(_ state: StateDirectory) throws {
       let record: StateRecord = try state.read()
       hosts = record.hosts
       addresses = record.chosenAddresses
       patch = record.patching?.release
+      keptDefaults = record.keptDefaults ?? []
     }
   }
 

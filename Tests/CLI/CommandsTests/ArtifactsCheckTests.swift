@@ -42,6 +42,7 @@ struct ArtifactsCheckTests {
       spec:
         kubernetes: {version: v1.34.3}
         addons: {dns: {type: none}}
+        network: {policy: none}
         artifacts: {sources: [{folder: programs}, {mirror: "http://127.0.0.1:1"}]}
         manifests: [pod.yaml]
         registries:

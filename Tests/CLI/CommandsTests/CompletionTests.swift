@@ -21,7 +21,7 @@ import Testing
     ("logs -f two.yaml ''", "main worker"), ("reboot -f two.yaml main ''", "worker"),
     ("plan two.yaml --host w", "worker"), ("plan --file = two.yaml --host w", "worker"),
     ("logs -f '~/two.yaml' w", "worker"), ("logs main e", "etcd"),
-    ("logs -f two.yaml worker kube", "kubelet kube-proxy"), ("explain ma", "main"),
+    ("logs -f two.yaml worker kube", "kubelet kube-proxy kube-router"), ("explain ma", "main"),
     ("explain spec.etcd.v", "spec.etcd.version"), ("logs -f missing.yaml ''", ""),
     ("logs -f bad.yaml ''", ""), ("logs -f pipe ''", ""),
   ]

@@ -152,7 +152,7 @@ import Values
       spec.hosts[0].source(of: ["ssh", "identityFile"]) == "spec.hostDefaults.ssh.identityFile"
     )
     #expect(spec.pki.hostHours == 43_800)
-    #expect(try kubewright.directory.text(of: "other.yaml").contains("are five years"))
+    #expect(try !kubewright.directory.text(of: "other.yaml").contains("hostHours"))
     #expect(try kubewright.directory.text(of: ".gitignore").hasSuffix("\n/key\n"))
   }
 

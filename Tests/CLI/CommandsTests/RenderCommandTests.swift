@@ -41,7 +41,7 @@ import Foundation
       [0x7f, 0x45, 0x4c, 0x46, 2, 1] + Array(repeating: 0, count: 12) + [62, 0]
     let components = [
       "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy",
-      "etcd", "etcdctl", "bridge", "host-local", "loopback", "portmap",
+      "etcd", "etcdctl", "bridge", "host-local", "loopback", "portmap", "kube-router",
     ]
     for name in components { try place.write(header, to: "programs/\(name)") }
     try place.write(Array(try JSONEncoder().encode(HostFacts(hostname: "a"))), to: "facts.json")

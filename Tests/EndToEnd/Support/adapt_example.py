@@ -1,8 +1,8 @@
 # SPDX-License-Identifier: Apache-2.0
 """Copies the spec on standard input for the lab: adapt_example.py LAB-SPEC [KEY...]
 
-The hosts' logins, the releases and the sources of binaries come from LAB-SPEC. Each KEY, such as
-`addons.metrics`, is left out; it is an error if the spec lacks it.
+The hosts' logins, the releases, the sources of binaries and the policy engine come from LAB-SPEC.
+Each KEY, such as `addons.metrics`, is left out; it is an error if the spec lacks it.
 """
 
 import sys
@@ -19,7 +19,7 @@ for key in sys.argv[2:]:
     for parent in parents:
         mapping = mapping[parent]
     del mapping[last]
-for key in ["kubernetes", "etcd", "artifacts"]:
+for key in ["kubernetes", "etcd", "artifacts", "network"]:
     spec[key] = spec.get(key, {}) | lab[key]
 logins = {host["name"]: host["ssh"] for host in lab["hosts"]}
 for host in spec["hosts"]:

@@ -71,11 +71,11 @@ metadata:
 data: {a: $(printf %s "$(password "data$1")" | base64)}
 stringData: {b: $(password "text$1")}
 END
-  sed -e '/^  hostDefaults:/,+1d' -e 's/passwordFile: password/passwordFile: registry/' \
+  sed -e '/^  hostDefaults:/,+1d' -e '/^  network:/d' -e 's/passwordFile: password/passwordFile: registry/' \
     -e "/^  artifacts: /s|{folder:|{folder: $(dirname "$(helm_program)")}, &|" "$spec" >"$planted"
   cat >>"$planted" <<END
   addons: {componentMetrics: {}}
-  network: {httpProxy: {url: "http://127.0.0.1:9", login: {username: me, passwordFile: proxy}}}
+  network: {policy: none, httpProxy: {url: "http://127.0.0.1:9", login: {username: me, passwordFile: proxy}}}
   manifests: [objects.yaml]
   charts: [{name: login, namespace: default, chart: $PWD/Tests/Charts/login, values: values.yaml}]
   hostDefaults:

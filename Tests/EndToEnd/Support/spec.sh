@@ -56,5 +56,10 @@ up_then_kill() {
   wait $pid 2>/dev/null || :
 }
 
+# allow_privileges lets the pods of the namespace default use their node's files, network and ports.
+allow_privileges() {
+  api PATCH /api/v1/namespaces/default '{"metadata": {"labels": {"pod-security.kubernetes.io/enforce": "privileged"}}}' >/dev/null
+}
+
 # plan_shows TEXT: the plan has changes, and prints TEXT.
 plan_shows() { refuses 2 "$1" run plan --detailed-exitcode; }

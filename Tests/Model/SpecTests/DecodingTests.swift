@@ -68,6 +68,13 @@ struct DecodingTests {
         Taint(key: "flaky", value: "", effect: .noExecute),
       ]
     )
+    var pki = PKISpec(
+      algorithm: .rsa3072,
+      authorityHours: 100,
+      leafHours: 10,
+      userAuthorities: "./mine"
+    )
+    pki.hostHours = 10
     #expect(
       result.spec
         == ClusterSpec(
@@ -76,7 +83,8 @@ struct DecodingTests {
           controlPlane: ControlPlaneSpec(
             endpoint: Endpoint(host: "10.0.0.1", port: 6443),
             extraSANs: ["k8s.example.com", "10.9.9.9"],
-            admissionPlugins: ["ResourceQuota"]
+            admissionPlugins: ["ResourceQuota"],
+            podSecurity: .baseline
           ),
           network: NetworkSpec(
             podCIDR: CIDR(base: IPAddress(raw: 0x0A10_0000), prefix: 16),
@@ -90,12 +98,7 @@ struct DecodingTests {
             conntrack: .proxy,
             conntrackBuckets: 4096
           ),
-          pki: PKISpec(
-            algorithm: .rsa3072,
-            authorityHours: 100,
-            leafHours: 10,
-            userAuthorities: "./mine"
-          ),
+          pki: pki,
           secretsEncryption: SecretsEncryptionSpec(provider: .aescbc),
           audit: AuditSpec(maxAge: 1, maxBackup: 2, maxSize: 3),
           etcd: EtcdSpec(version: KubernetesVersion(3, 4, 23)),
@@ -138,22 +141,22 @@ struct DecodingTests {
       """
     let result = SpecFixture.read(text)
     #expect(result.diagnostics == [])
-    #expect(
-      result.spec
-        == ClusterSpec(
+    var expected = ClusterSpec(
+      name: "a",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 0)),
+      controlPlane: ControlPlaneSpec(endpoint: Endpoint(host: "192.0.2.1"), podSecurity: .baseline),
+      hosts: [
+        HostSpec(
           name: "a",
-          kubernetes: KubernetesSpec(version: KubernetesVersion(1, 30, 0)),
-          controlPlane: ControlPlaneSpec(endpoint: Endpoint(host: "192.0.2.1")),
-          hosts: [
-            HostSpec(
-              name: "a",
-              ssh: nil,
-              nodeIP: IPAddress(raw: 0xC000_0201),
-              roles: Set(Role.allCases)
-            )
-          ]
+          ssh: nil,
+          nodeIP: IPAddress(raw: 0xC000_0201),
+          roles: Set(Role.allCases)
         )
+      ]
     )
+    expected.network.policy = .kubeRouter
+    expected.pki.hostHours = 43_800
+    #expect(result.spec == expected)
   }
 
   /// The fixture in other styles of YAML.

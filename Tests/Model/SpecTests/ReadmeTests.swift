@@ -26,13 +26,11 @@ import Foundation
       SpecExample.text(named: SpecExample.names[0], release: example.kubernetes.version)
     )
     let printed = try #require(SpecReader.read(text: text, file: "init").spec)
-    for var spec in [printed, SpecExample.spec(hosts: [])] {
-      spec.name = example.name
-      spec.hosts = example.hosts
-      spec.addons = example.addons
-      spec.kubernetes.version = example.kubernetes.version
-      #expect(spec.text == example.text)
-    }
+    var spec = printed
+    spec.name = example.name
+    spec.hosts = example.hosts
+    spec.addons = example.addons
+    #expect(spec.text == example.text)
     #expect(example.controlPlane.podSecurity == .baseline)
   }
 }

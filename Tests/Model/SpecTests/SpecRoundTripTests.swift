@@ -37,7 +37,7 @@ struct SpecRoundTripTests {
     )
     if flip() { spec.controlPlane.admissionPlugins = ["AlwaysPullImages", "LimitRanger"] }
     if flip() { spec.controlPlane.disabledAdmissionPlugins = ["PodSecurityPolicy"] }
-    if flip() { spec.controlPlane.podSecurity = pick(PodSecurity.allCases) }
+    spec.controlPlane.podSecurity = flip() ? pick(PodSecurity.allCases) : .baseline
     if flip() { spec.controlPlane.extraSANs = ["*.example.com", "10.2.2.2"] }
     if flip() {
       spec.network = NetworkSpec(
@@ -64,6 +64,7 @@ struct SpecRoundTripTests {
         ])
       )
     }
+    spec.pki.hostHours = 8000
     if flip() { spec.secretsEncryption.provider = pick(EncryptionProvider.allCases) }
     if flip() { spec.audit = AuditSpec(maxAge: 0, maxBackup: pick([0, 7]), maxSize: 1) }
     if flip() { spec.etcd.version = KubernetesVersion(3, 5, 1) }

@@ -104,7 +104,7 @@ struct CheckoutTests {
       )
     #expect(conversion.files.count == 1)
     #expect(
-      conversion.text.contains("identityFile: id") && conversion.text.contains("hostHours: 43800")
+      conversion.text.contains("identityFile: id")
     )
     #expect(try await Self.staged(in: directory) == [".gitignore", "c.yaml"])
   }

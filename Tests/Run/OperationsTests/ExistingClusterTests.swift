@@ -101,6 +101,7 @@ import Values
     #expect(spec.controlPlane.disabledAdmissionPlugins == ["PodSecurityPolicy"])
     #expect(spec.controlPlane.endpoint == nil)
     #expect(spec.controlPlane.staticPodPath == nil)
+    #expect(spec.keptDefaults == SafeDefault.allCases)
     #expect(SpecReader.read(text: spec.text, file: "cluster.yaml").spec?.text == spec.text)
   }
 

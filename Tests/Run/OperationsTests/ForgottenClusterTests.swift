@@ -31,6 +31,8 @@ struct ForgottenClusterTests {
       HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 0x7F00_0001), roles: Set(Role.allCases))
     ])
     cluster.kubernetes.version = KubernetesVersion(1, 34, 3)
+    // The reader fills in the lifetimes.
+    cluster.pki = try #require(SpecReader.read(text: cluster.text, file: "").unchecked).pki
     let state = StateDirectory(besideSpec: "\(scratch.path)/cluster.yaml", cluster: "example")
     try state.create()
     try state.write([10], to: "journal.jsonl")

@@ -42,7 +42,11 @@ import Values
     )
     let read = SpecReader.read(text: cluster.text, file: "cluster.yaml")
     #expect(read.diagnostics == [])
-    #expect(read.spec == cluster.spec)
+    var expected: ClusterSpec = cluster.spec
+    expected.controlPlane.podSecurity = .baseline
+    expected.pki.hostHours = 43_800
+    #expect(read.spec == expected)
+    #expect(!cluster.text.contains("podSecurity") && !cluster.text.contains("policy: kube-router"))
     return cluster.spec
   }
 

@@ -183,6 +183,32 @@ import Foundation
     }
   }
 
+  @Test(arguments: [0, 1]) func `a cluster of an earlier format keeps its defaults`(format: Int)
+    throws
+  {
+    try with(format: format) { state, _ in
+      let record: StateRecord = try state.read()
+      #expect(record.keptDefaults == SafeDefault.allCases)
+    }
+  }
+
+  @Test func `a key of the applied spec is not kept, so that its line may go`() throws {
+    try with(format: 1) { state, scratch in
+      let text: String = "spec: {controlPlane: {podSecurity: baseline}, network: {policy: none}}"
+      try add(["agreedSpec": .string(text)], to: state, scratch)
+      let record: StateRecord = try state.read()
+      #expect(record.keptDefaults == [.podFirewall, .cloudMetadata])
+    }
+  }
+
+  @Test func `the directory of a removed cluster keeps no defaults`() throws {
+    try with(format: 1) { state, scratch in
+      try add(["etcd": ["phase": "none"]], to: state, scratch)
+      let record: StateRecord = try state.read()
+      #expect(record.keptDefaults == nil)
+    }
+  }
+
   @Test func `keys that early records lack are filled in`() throws {
     try with(format: 1) { state, scratch in
       let member: JSONValue = ["roles": ["worker"], "login": "x", "group": "pool"]

@@ -4,7 +4,6 @@ kind: Cluster
 metadata: {name: behind-proxy}
 spec:
   kubernetes: {version: v1.36.3}
-  controlPlane: {podSecurity: baseline}
   network:
     httpProxy: {url: "http://proxy.example.com:3128", noProxy: [.example.com]}
   artifacts: {sources: [{mirror: "https://mirror.example.com/kubernetes"}]}

@@ -4,7 +4,7 @@ kind: Cluster
 metadata: {name: single-host}
 spec:
   kubernetes: {version: v1.36.3}
-  controlPlane: {podSecurity: baseline, extraSANs: [server.example.com]}
+  controlPlane: {extraSANs: [server.example.com]}
   network: {nodePorts: 80-32767}
   addons: {metrics: metrics-server, storage: local-path}
   hosts:

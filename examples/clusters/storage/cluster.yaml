@@ -4,7 +4,7 @@ kind: Cluster
 metadata: {name: storage}
 spec:
   kubernetes: {version: v1.36.3}
-  controlPlane: {virtualIP: 192.0.2.10, podSecurity: baseline}
+  controlPlane: {virtualIP: 192.0.2.10}
   charts:
     - name: longhorn
       namespace: longhorn-system

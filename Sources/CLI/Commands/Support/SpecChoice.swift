@@ -45,7 +45,7 @@ extension SpecSource {
       guard let own = listed[spec.hosts[index].name]?.first else { continue }
       spec.hosts[index].ssh = own.ssh
     }
-    guard spec != file.spec else { return nil }
+    guard spec != file.spec.keeping(record.keptDefaults ?? []) else { return nil }
     return (spec, running.text)
   }
 }

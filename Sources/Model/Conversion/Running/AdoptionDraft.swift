@@ -32,7 +32,10 @@ struct AdoptionDraft {
 
   init(_ outline: ClusterSpec) {
     self.outline = outline
-    let written: YAMLNode? = try? YAMLReader.document(outline.text, file: "")
+    // The state keeps the engine off instead of the spec, so that plans name the risk.
+    var plain: ClusterSpec = outline
+    plain.network.policy = outline.defaultPolicy
+    let written: YAMLNode? = try? YAMLReader.document(plain.text, file: "")
     for (key, value) in written?["spec"]?.value.entries ?? [] {
       draft.set(SpecPath(key), value, .kept)
     }

@@ -152,7 +152,7 @@ enum ClusterModel {
       "podSecurity",
       \.controlPlane.podSecurity,
       Choices.podSecurity,
-      absent: "`baseline` before Kubernetes 1.22, `privileged` from then on",
+      absent: "`baseline`; see [existing clusters](settings.md#defaults-of-existing-clusters)",
       change: .deferred("Running pods are checked only when they are created again.")
     ) {
       "What pods may do, except those in `kube-system` and in namespaces with a label that allows "

@@ -105,7 +105,14 @@ enum NetworkModel {
         "How flannel sends packets between nodes. Other types do not use it."
       }
     ),
-    .defaulted("policy", \.network.policy, Choices.policyEngine, change: .applied) {
+    .optional(
+      "policy",
+      \.writtenPolicy,
+      Choices.policyEngine,
+      absent: "`kube-router` where it can run; see [existing clusters]"
+        + "(settings.md#defaults-of-existing-clusters)",
+      change: .applied
+    ) {
       "What enforces NetworkPolicy with `bridge` or `flannel`."
     },
     .group(

@@ -35,10 +35,11 @@ enum PKIModel {
       "hostHours",
       \.pki.hostHours,
       .amount(1...876_000, .hours, example: "90d"),
-      absent: "leafHours counts",
+      absent: "five years; leafHours if that is set, or if the CAs last less",
       change: .applied
     ) {
-      SpecExample.hostHoursNote
+      "How long the hosts' certificates are valid, in hours. A stolen one works as long, unless "
+        + "you replace its CA. For shorter ones, let a timer run `kubewright certs renew --due`."
     },
     // Kubernetes clients reload a new certificate within five minutes, which must fit into a third
     // of the lifetime.

@@ -7,9 +7,7 @@ import YAML
 /// value`.
 struct ExampleWriter {
   /// Keys that are written even with their default value, because users should check them.
-  private static let shown: Set<String> = ["extraSANs", "podCIDR", "serviceCIDR"]
-  /// Keys that are commented even in a short file, because their value involves a trade-off.
-  private static let alwaysExplained: Set<String> = ["hostHours"]
+  private static let shown: Set<String> = ["extraSANs", "podCIDR", "serviceCIDR", "authorityHours"]
   private static let width = 96
 
   private var lines: [String] = []
@@ -66,9 +64,7 @@ struct ExampleWriter {
     for field in fields where !hidden.contains(path[field.key]) {
       let own = value[field.key]
       if let own, isWorthWriting(field, own) {
-        if isExplained || Self.alwaysExplained.contains(field.key) {
-          comment(field.doc, indent: indent)
-        }
+        if isExplained { comment(field.doc, indent: indent) }
         write(field, own, path[field.key], indent: indent)
       } else if isExplained {
         comment(field.doc, indent: indent)

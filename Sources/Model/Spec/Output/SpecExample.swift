@@ -7,19 +7,13 @@ package enum SpecExample {
   /// The names of the examples; the first is the default.
   package static let names = all.map(\.name)
 
-  /// Five years: an unattended cluster keeps running.
-  package static let hostHours: Int = 43_800
-  package static let hostHoursNote: String =
-    "How long the hosts' certificates are valid, in hours; 43800 are five years. A stolen one "
-    + "works as long, unless you replace its CA. For shorter ones, let a timer run "
-    + "`kubewright certs renew --due`."
-
   /// Returns a commented, valid cluster.yaml that installs `release`; nil if there is no
   /// example of that name.
   package static func text(named name: String, release: KubernetesVersion) -> String? {
     guard let example = all.first(where: { $0.name == name }) else { return nil }
     var spec = example.spec
     spec.kubernetes.version = release
+    spec.network.policy = spec.defaultPolicy
     return ExampleWriter.text(of: spec, introduction: example.introduction)
   }
 
@@ -89,7 +83,6 @@ package enum SpecExample {
     )
     spec.controlPlane = ControlPlaneSpec(eks: EKSSpec(cluster: "production", region: "eu-west-1"))
     spec.network.cni = .none
-    spec.pki = PKISpec()
     return spec
   }()
 
@@ -117,15 +110,13 @@ package enum SpecExample {
     index < (count < 3 ? 1 : 3) ? Set(Role.allCases) : [.worker]
   }
 
-  /// Returns a spec with the settings that every new cluster should have, and without a release.
+  /// Returns a spec without a release.
   package static func spec(hosts: [HostSpec]) -> ClusterSpec {
-    var spec = ClusterSpec(
+    ClusterSpec(
       name: "example",
       kubernetes: KubernetesSpec(version: KubernetesVersion(0, 0, 0)),
-      controlPlane: ControlPlaneSpec(podSecurity: .baseline),
+      controlPlane: ControlPlaneSpec(),
       hosts: hosts
     )
-    spec.pki.hostHours = hostHours
-    return spec
   }
 }

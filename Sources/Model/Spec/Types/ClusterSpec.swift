@@ -30,6 +30,7 @@ package struct ClusterSpec: Sendable, Equatable {
   @Boxed package var maintenance: MaintenanceSpec = MaintenanceSpec()
   @Boxed var postponed = PostponedChecks()
   var places: KeyLocations = KeyLocations()
+  var omitted: OmittedKeys = OmittedKeys()
 
   package init(
     name: String,
@@ -131,7 +132,7 @@ package struct ControlPlaneSpec: Sendable, Equatable {
   package var admissionPlugins: [String]
   /// Admission plugins that stay off, even if they are on by default.
   package var disabledAdmissionPlugins: [String]
-  /// The Pod Security level outside kube-system; nil for the release's default.
+  /// The Pod Security level outside kube-system; nil restricts pods only before Kubernetes 1.22.
   package var podSecurity: PodSecurity?
   /// The directory of static pods on control-plane hosts; nil: none.
   package var staticPodPath: String?
@@ -200,6 +201,9 @@ package struct Endpoint: Sendable, Hashable, CustomStringConvertible {
 }
 
 package struct PKISpec: Sendable, Equatable {
+  /// Five years: an unattended cluster keeps running.
+  static let defaultHostHours: Int = 43_800
+
   package var algorithm: KeyAlgorithm
   /// The validity of CAs in hours.
   package var authorityHours: Int

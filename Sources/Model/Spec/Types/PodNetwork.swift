@@ -108,3 +108,13 @@ extension CNIType {
   /// The networks that connect only workers.
   static let forWorkers: [Self] = allCases.filter { NetworkSpec(cni: $0).connectsOnlyWorkers }
 }
+
+extension ClusterSpec {
+  /// Whether workers admit only the cluster to pods and cluster IPs.
+  ///
+  /// The addresses of pods are unknown in a user's pod network. Without kube-proxy, the pod network
+  /// may translate published ports before iptables sees their packets.
+  package var limitsPodSources: Bool {
+    network.hasPodFirewall && !isEKS && network.cni != .none && network.proxyMode != .none
+  }
+}

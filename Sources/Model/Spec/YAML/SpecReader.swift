@@ -113,6 +113,14 @@ package enum SpecReader {
     return Codec<String>.label.read(name, SpecPath(), &context)
   }
 
+  /// Whether `text` sets `key`, which is a path below `spec` such as `network.policy`.
+  package static func sets(_ key: String, in text: String) -> Bool {
+    let root: YAMLNode? = try? YAMLDocument.parse(text, file: "")
+    var node: YAMLNode? = root?["spec"]
+    for step in key.split(separator: ".") { node = node?[String(step)] }
+    return node != nil
+  }
+
   /// Returns `text` with another `spec.kubernetes.version`; nil if the text does not set that key.
   package static func text(_ text: String, withVersion version: KubernetesVersion) -> String? {
     let root: YAMLNode? = try? YAMLDocument.parse(text, file: "")
@@ -173,6 +181,8 @@ package enum SpecReader {
 
   static func decode(_ root: YAMLNode, _ context: inout DecodingContext) -> SpecResult {
     var spec: ClusterSpec? = checked(root, &context)
+    // The rules come first, because a default must not make the spec of a running cluster invalid.
+    spec = spec?.withDefaults(context)
     spec?.openGroups = GroupTemplates.completed(context.openGroups, in: root, &context)
     if spec?.lacksAddresses == true { spec?.postponed.context = context }
     let diagnostics = ordered(context.diagnostics)

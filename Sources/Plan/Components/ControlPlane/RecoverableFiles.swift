@@ -13,7 +13,7 @@ import Foundation
 
 /// The files on a host from which a lost state directory is rebuilt.
 ///
-/// From a worker, only the kubelet's certificate is accepted, whatever else the host sends.
+/// The only credential accepted from a worker is the kubelet's, whatever else the host sends.
 package struct RecoverableFiles: Sendable {
   package let host: HostSpec
   private var files: [String: Sensitive] = [:]
@@ -22,6 +22,7 @@ package struct RecoverableFiles: Sendable {
   package static let encryptionPath: String = Layout.encryption
   private static let memberUnit: String = "\(UnitFile.directory)/etcd.service"
   private static let serverUnit: String = "\(UnitFile.directory)/\(APIServer.name).service"
+  private static let routerUnit: String = "\(UnitFile.directory)/\(KubeRouter.unit)"
 
   /// The certificates that other hosts and pods verify, with their paths minus `.crt` or `.key`.
   private static func leaves(of host: HostSpec) -> [LeafName: String] {
@@ -45,6 +46,7 @@ package struct RecoverableFiles: Sendable {
   private static func paths(of host: HostSpec) -> [String] {
     var paths: [String] = leaves(of: host).values.flatMap { ["\($0).crt", "\($0).key"] }
     if host.roles.contains(.etcd) { paths.append(memberUnit) }
+    if host.roles.contains(.worker) { paths += [routerUnit, Layout.networkScript] }
     if host.roles.contains(.controlPlane) {
       paths += ServerTrust.authorityFiles.values + [serverUnit, tokenKeyPath, encryptionPath]
       paths.append(APIServer.tokenKeysPath)
@@ -114,6 +116,20 @@ package struct RecoverableFiles: Sendable {
       state: state,
       token: flag("initial-cluster-token", in: Self.memberUnit)
     )
+  }
+
+  /// Whether the host has its part of a protection.
+  package func has(_ protection: SafeDefault) -> Bool {
+    let script: String = files[Layout.networkScript]?.revealText() ?? ""
+    switch protection {
+    case .podSecurity:
+      let plugins: String = flag("enable-admission-plugins", in: Self.serverUnit) ?? ""
+      return flag("admission-control-config-file", in: Self.serverUnit) != nil
+        || plugins.contains("PodSecurityPolicy")
+    case .policy: return files[Self.routerUnit] != nil
+    case .podFirewall: return script.contains("\nKUBEWRIGHT-PODS -")
+    case .cloudMetadata: return script.contains("\nKUBEWRIGHT-METADATA -")
+    }
   }
 
   /// Returns the flag's value, up to the first character that cannot occur in a name or URL.

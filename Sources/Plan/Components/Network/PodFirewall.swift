@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Spec
+import Spec
 import Values
 
 /// Keeps machines outside the cluster away from pods, and pods away from a cloud's metadata.
@@ -94,15 +94,5 @@ enum PodFirewall {
       rules.append("-s \(pods) -d \(CIDR(only: address)) -p tcp ! --dport 53 -j DROP")
     }
     return rules
-  }
-}
-
-extension ClusterSpec {
-  /// Whether workers admit only the cluster to pods and cluster IPs.
-  ///
-  /// The addresses of pods are unknown in a user's pod network. Without kube-proxy, the pod network
-  /// may translate published ports before iptables sees their packets.
-  package var limitsPodSources: Bool {
-    network.hasPodFirewall && !isEKS && network.cni != .none && network.proxyMode != .none
   }
 }

@@ -72,8 +72,8 @@ package enum PolicyEnforcement: Sendable {
         why: why,
         remedy:
           """
-          give the role worker only to hosts that can run kube-router, or remove \
-          spec.network.policy
+          give the role worker only to hosts that can run kube-router, or set \
+          spec.network.policy to none
           """
       )
     ]

@@ -20,7 +20,7 @@ extension StateRecord {
         remedy: JSONRecord.remedy
       )
     }
-    return spec
+    return spec.keeping(keptDefaults ?? [])
   }
 
   /// Returns the applied spec with its text, unless it may describe another cluster or an old one.

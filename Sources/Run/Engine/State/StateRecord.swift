@@ -2,6 +2,7 @@
 
 package import Components
 package import Planner
+package import Spec
 package import Values
 
 #if canImport(FoundationEssentials)
@@ -35,6 +36,8 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package var eks: EKSMembership?
   /// The text of the spec that the user last confirmed; `appliedSpec()` decodes it.
   package var agreedSpec: String?
+  /// The protections that stay off while the spec lacks their keys; nil if there is none.
+  package private(set) var keptDefaults: [SafeDefault]?
   /// The addresses chosen for hosts without a `nodeIP` in that spec, by name; nil if there are
   /// none.
   package var chosenAddresses: [String: ChosenAddress]?
@@ -149,6 +152,11 @@ package struct StateRecord: Sendable, Equatable, Codable {
     outdatedHosts = names.isEmpty ? nil : names.sorted()
   }
 
+  /// Records the protections that `cluster` lacks; all others stay on without their keys.
+  package mutating func keep(defaultsOf cluster: ClusterSpec) {
+    keptDefaults = cluster.keptDefaults.isEmpty ? nil : cluster.keptDefaults
+  }
+
   package mutating func forgetChangedWorkers() { changedWorkers = [] }
 
   /// Forgets what runs have left to do on these workers.
@@ -169,6 +177,7 @@ package struct StateRecord: Sendable, Equatable, Codable {
     uncheckedServices = nil
     rebuilds = nil
     outdatedHosts = nil
+    if !etcd.mayStillRun { keptDefaults = nil }
   }
 
   mutating func setRebuilds(_ change: (Set<String>) -> Set<String>) {

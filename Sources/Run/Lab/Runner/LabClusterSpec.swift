@@ -65,6 +65,10 @@ package struct LabClusterSpec: Sendable {
     if needsEndpoint, !lab.topology.cluster.contains(where: { $0.key == "controlPlane" }) {
       lines.append("  controlPlane: {endpoint: \"\(endpoint):6443\"}")
     }
+    // A lab works without the internet, and kube-router can only be downloaded.
+    if !lab.topology.cluster.contains(where: { $0.key == "network" }) {
+      lines.append("  network: {policy: none}")
+    }
     if !lab.topology.cluster.contains(where: { $0.key == "artifacts" }) {
       // No registry has the images that the lab builds.
       let directory = images.directory.jsonQuoted

@@ -70,7 +70,10 @@ package struct AdoptOperation: Sendable {
     // Record that etcd already has data, so that no later run bootstraps an empty one.
     try state.record(etcd: EtcdRecord().after(.adopt(directories: directories)))
     try state.record(podSubnets: ExistingNetwork(cluster: cluster).podSubnets(spec))
-    try state.update { $0.adopt(kubeletsOf: spec.hosts(with: .worker)) }
+    try state.update { record in
+      record.adopt(kubeletsOf: spec.hosts(with: .worker))
+      record.keep(defaultsOf: spec)
+    }
     try Checkout(ofSpec: directory + "cluster.yaml").ignoreSecrets(and: settings.secrets)
     try copies.write()
     for note in cluster.losses(spec) + settings.warnings {

@@ -76,7 +76,7 @@ package struct ExistingCluster: Sendable {
         remedy: "change the cluster first, or choose another --name"
       )
     }
-    return (spec, settings)
+    return (spec.keeping(SafeDefault.allCases), settings)
   }
 
   package func losses(_ spec: ClusterSpec) -> [String] { AdoptionWarnings(cluster: self).all(spec) }

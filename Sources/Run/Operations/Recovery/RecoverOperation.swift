@@ -43,7 +43,28 @@ package struct RecoverOperation: Sendable {
     advice: String, leftOut: RunLeftovers
   )? {
     let phase: RecoveryPhase = try firstPhase()
-    let (observedState, files) = try await observer.hosts()
+    guard phase == .lockedOut else {
+      let (observedState, files) = try await observer.hosts()
+      return try await recover(from: phase, observedState, files, agrees)
+    }
+    // The lost state knew which protections the cluster lacks. Now only the hosts can tell.
+    let lenient: ClusterSession = session.with(session.cluster.keeping(SafeDefault.allCases))
+    let (observedState, files) = try await RecoveryObserver(lenient.stateReader).hosts()
+    let new: ClusterSpec = session.cluster.keeping([])
+    let kept: [SafeDefault] = SafeDefault.allCases.filter { (key: SafeDefault) -> Bool in
+      key.protects(new) && !files.contains(where: { $0.has(key) })
+    }
+    let cluster: ClusterSpec = new.keeping(kept)
+    return try await Self(session.with(cluster), timeout: timeout, mayEndSharing: mayEndSharing)
+      .recover(from: phase, observedState.with(cluster), files, agrees)
+  }
+
+  private func recover(
+    from phase: RecoveryPhase,
+    _ observedState: ObservedState,
+    _ files: [RecoverableFiles],
+    _ agrees: (RecoveryPlan) async throws -> Bool
+  ) async throws -> (advice: String, leftOut: RunLeftovers)? {
     let absent: [String] = observedState.skipped.keys.sorted()
     let surviving: RecoveredCluster? =
       phase == .lockedOut

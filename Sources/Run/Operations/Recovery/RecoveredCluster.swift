@@ -164,6 +164,7 @@ struct RecoveredCluster: Sendable {
     if let newest = sharedVersions.values.max(), endsSharing {
       record.abandonedVersion = newest + 1
     }
+    record.keep(defaultsOf: observedState.cluster)
     record.recovery = .lockedOut
   }
 

@@ -41,7 +41,7 @@ package struct RecoveryPlan: Sendable {
       ["Recovery of \(cluster.name)"],
       [source, "Data and volumes stay, and no node is drained.", command].compactMap(\.self),
       ["In this order"] + steps,
-      (warnings + cluster.userDataNotice).map { "warning: \($0)" },
+      (warnings + cluster.keptDefaultWarnings + cluster.userDataNotice).map { "warning: \($0)" },
       ["Cannot be undone", "  Every kubeconfig and certificate of the lost CAs stops working."]
         + (endsSharing
           ? ["  The shared state is discarded, and other operators lose their access."] : []),

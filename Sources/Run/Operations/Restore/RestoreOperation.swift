@@ -173,7 +173,7 @@ package struct RestoreOperation: Sendable {
           """
         )
       }
-      plan.warnings += session.addresses.warnings
+      plan.warnings += session.addresses.warnings + session.cluster.keptDefaultWarnings
       plan.warnings += session.stateReader.previous.members.map {
         "\($0.spec.name) is not in the spec, so the restore does not stop it: keep it off, or wipe it"
       }

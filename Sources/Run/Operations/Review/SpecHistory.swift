@@ -31,7 +31,8 @@ struct SpecHistory {
     {
       return
     }
-    guard known.agreedSpec != text || known.chosenAddresses != chosen else { return }
+    let keepsOthers: Bool = (known.keptDefaults ?? []) != session.cluster.keptDefaults
+    guard known.agreedSpec != text || known.chosenAddresses != chosen || keepsOthers else { return }
     try session.state.update { record in
       let before: ClusterSpec? = try record.appliedSpec()
       let now: SnapshotSpec = session.cluster.etcd.snapshots
@@ -43,6 +44,7 @@ struct SpecHistory {
       }
       if session.cluster.maintenance.patches == nil { record.patching = nil }
       record.agreedSpec = text
+      record.keep(defaultsOf: session.cluster)
       record.chosenAddresses = chosen
     }
   }
@@ -91,6 +93,7 @@ struct SpecHistory {
     }
     let record = try session.state.read()
     plan.warnings += try session.patchWarnings(record) + session.sharingWarnings()
+    plan.warnings += session.cluster.keptDefaultWarnings
     guard record.agreedSpec != session.specText else { return plan }
     let before: ClusterSpec? = try record.appliedSpec()
     if !plan.isFirst, let before {
@@ -114,6 +117,6 @@ struct SpecHistory {
     else { return false }
     let names: Set<String> = Set(spec.hosts.map(\.name))
     rest.hosts.removeAll { !names.contains($0.name) }
-    return rest == spec
+    return rest == spec.keeping(rest.keptDefaults)
   }
 }

@@ -4,7 +4,14 @@ import Spec
 import Values
 
 /// Format 2 has the keys that early records of format 1 lack, and `directory` for `folder` in specs.
+///
+/// It also has safe defaults for keys of the spec, which a cluster of format 1 does not get.
 enum Format2 {
+  private static let changedDefaults: [String] = [
+    "controlPlane.podSecurity", "network.policy", "network.podFirewall",
+    "network.allowCloudMetadata",
+  ]
+
   static func record(from old: JSONValue) -> JSONValue {
     var record: [String: JSONValue] = old.object
     record["format"] = .integer(2)
@@ -18,6 +25,13 @@ enum Format2 {
         patching["spec"] = .string(Digest(of: after).hex)
         record["patching"] = .object(patching)
       }
+    }
+
+    let etcd: JSONValue? = old["etcd"]
+    if etcd?["phase"]?.string != "none" || etcd?["isAbandoned"]?.bool == true {
+      let applied: String = old["agreedSpec"]?.string ?? ""
+      let kept: [String] = changedDefaults.filter { !SpecReader.sets($0, in: applied) }
+      record["keptDefaults"] = .strings(kept)
     }
 
     // A run that did not record this may have changed the servers.
