@@ -4,7 +4,7 @@ kind: Cluster
 metadata: {name: shop}
 spec:
   kubernetes: {version: v1.36.3, cloudProvider: aws}
-  controlPlane: {endpoint: "kubernetes.example.com:6443", podSecurity: baseline}
+  controlPlane: {endpoint: "kubernetes.example.com:6443"}
   network: {cni: {type: flannel}}
   hostsFrom: {file: hosts.json, output: hosts}
   hostDefaults:

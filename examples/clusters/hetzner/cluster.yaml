@@ -4,7 +4,7 @@ kind: Cluster
 metadata: {name: shop}
 spec:
   kubernetes: {version: v1.36.3, cloudProvider: hetzner}
-  controlPlane: {endpoint: "203.0.113.10:6443", podSecurity: baseline}
+  controlPlane: {endpoint: "203.0.113.10:6443"}
   network: {cni: {type: flannel}}
   hostsFrom: {file: hosts.json, output: hosts}
   hostDefaults:
