@@ -18,7 +18,7 @@ import Foundation
 
 /// Stored state in each format, and how this version handles a newer format.
 @Suite struct StateFormatTests {
-  static let formats: [Int] = [0, 1]
+  static let formats: [Int] = Array(0...StateRecord.format)
   static let passphrase = Sensitive("only a test")
 
   static func fixture(_ name: String, of format: Int) -> String {
