@@ -236,6 +236,9 @@ import Values
       touch /run/netns/$pin /run/netns/706c56de-mine /run/ipcns/$pin
       mount --bind /proc/self/ns/net /run/netns/$pin
       mount --bind /proc/self/ns/ipc /run/ipcns/$pin
+      bundle=/run/containers/storage/overlay-containers/abc/userdata
+      mkdir -p $bundle
+      printf '"io.kubernetes.pod.uid" "path": "/var/run/%s"' netns/$pin ipcns/$pin >$bundle/config.json
       # By what they call themselves.
       sh -c 'exec sh -c "sleep 300; :" conmon -c a --exit-dir /var/run/crio/exits -l b' &
       sh -c 'exec sh -c "sleep 300; :" conmon -c podmans --exit-dir /run/libpod/exits -l b' &

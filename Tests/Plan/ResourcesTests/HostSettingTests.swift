@@ -429,6 +429,8 @@ import Values
       mkdir '/var/lib/kubelet/pods/a b/inner'
       mount -t tmpfs tmpfs '/var/lib/kubelet/pods/a b/inner'
       touch /run/netns/cni-1 /run/netns/other
+      mkdir -p /var/lib/cni/results
+      echo '{"sandbox":"/var/run/netns/cni-1"}' >/var/lib/cni/results/kubewright-$(printf %064d 1)-eth0
       mount --bind /proc/self/ns/net /run/netns/cni-1
       ip link add cni0 type bridge
       ip link add veth1 type veth peer name eth9

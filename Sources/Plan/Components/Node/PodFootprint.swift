@@ -24,7 +24,7 @@ package enum PodFootprint: Component {
       interfaces: interfaces,
       mountsBelow: [Layout.kubelet, isCRIO ? "/run/containers" : "/run/containerd"]
         + Handlers.mountDirectories(context),
-      chainPrefixes: ["KUBE-", "CNI-", "KUBEWRIGHT-"]
+      chainPrefixes: ["KUBE-", Footprint.cniPrefix, "KUBEWRIGHT-"]
         + (podNetwork?.chainPrefixes ?? []),
       networkNamespacePrefixes: ["cni-"],
       pinnedNamespaces: isCRIO,

@@ -152,7 +152,6 @@ package struct Rebuild: Sendable {
       footprint.mountsBelow.removeAll(
         where: [Layout.kubelet, "/run/containerd", "/run/containers"].contains
       )
-      footprint.chainPrefixes.removeAll { $0 == "CNI-" }
       footprint.dockerContainers = false
       // Removing the VPC CNI's state would also delete managed files, and its agent repairs that
       // state at startup.

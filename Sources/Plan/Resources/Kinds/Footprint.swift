@@ -13,10 +13,12 @@ package struct Footprint: Sendable, Equatable {
   /// Directories under which `reset` unmounts everything.
   package var mountsBelow: [String]
   /// Prefixes of iptables and ip6tables chains (`KUBE-`); rules that jump to them are included.
+  ///
+  /// Of those with `cniPrefix`, only the chains of pods are removed.
   package var chainPrefixes: [String]
   /// Prefixes of the ipsets that these chains use.
   package var ipsetPrefixes: [String] = []
-  /// Prefixes of network namespaces in /run/netns (`cni-`).
+  /// Prefixes of network namespaces in /run/netns (`cni-`); only those of pods are removed.
   package var networkNamespacePrefixes: [String]
   /// Whether CRI-O pins namespaces under UUIDs.
   package var pinnedNamespaces: Bool
@@ -62,6 +64,9 @@ package struct Footprint: Sendable, Equatable {
 extension Footprint: HostResource {
   package static let kind = "footprint"
 
+  /// The prefix of the CNI plugins' chains, which other software uses too.
+  package static let cniPrefix: String = "CNI-"
+
   package var id: ResourceID { ResourceID(kind: Self.kind, name: name) }
   package var fingerprint: Digest { Digest(of: manifestFields.joined(separator: "\0")) }
 
@@ -93,6 +98,9 @@ extension Footprint: HostResource {
     let containers = entry.values("containers")
     var calls = containers.contains("docker") ? ["remove_docker_pods"] : []
     calls += containers.contains("pods") ? ["kill_pods"] : []
+    // These calls read the records of pods, which later calls delete.
+    if hasNamespaces(entry) { calls.append("remove_pod_namespaces") }
+    if hasCNI(entry) { calls += ["remove_pod_rules", "remove_pod_leases"] }
     let mounts = entry.values("mounts")
     // Other software has mounts in containerd's directory too.
     calls += mounts.filter { $0 != "/run/containerd" }
@@ -105,12 +113,11 @@ extension Footprint: HostResource {
       calls += mounts.compactMap { runtimeStates[$0] }
         .map { "remove_runtime_state \(Shell.command($0))" }
     }
-    calls += entry.values("namespaces").map { "remove_namespaces \(Shell.quote($0))" }
     calls += entry.values("interface").map { "remove_interfaces \(Shell.quote($0))" }
     // Otherwise, pods of the next cluster on this host would get addresses from the stale subnet
     // file until flannel rewrites it.
     if hasFlannel(entry) { calls.append("rm -rf /run/flannel") }
-    calls += entry.values("chains").flatMap(chains).map { "remove_chains \(Shell.quote($0))" }
+    calls += ownPrefixes(entry).flatMap(chains).map { "remove_chains \(Shell.quote($0))" }
     calls += entry.values("ipsets").map { "remove_ipsets \(Shell.quote($0))" }
     calls += entry.values("nft").map { "remove_tables \(Shell.quote($0))" }
     calls += entry.values("path").map { "remove_network_path \(Shell.quote($0))" }
@@ -135,6 +142,19 @@ extension Footprint: HostResource {
     "/run/containers": ["/run/containers/storage", "conmon|crio|podman|buildah"],
   ]
 
+  private static func hasNamespaces(_ entry: ManifestEntry) -> Bool {
+    !entry.values("namespaces").isEmpty || !entry.values("pinned").isEmpty
+  }
+
+  private static func hasCNI(_ entry: ManifestEntry) -> Bool {
+    entry.values("chains").contains(cniPrefix)
+  }
+
+  /// Returns the chain prefixes that no other software uses.
+  private static func ownPrefixes(_ entry: ManifestEntry) -> [String] {
+    entry.values("chains").filter { $0 != cniPrefix }
+  }
+
   private static func hasFlannel(_ entry: ManifestEntry) -> Bool {
     entry.values("interface").contains { $0.hasPrefix("flannel") }
   }
@@ -151,13 +171,15 @@ extension Footprint: HostResource {
   /// Describes what `removal` removes, one line for each kind of item.
   package static func listing(of entry: ManifestEntry) -> [String] {
     func line(_ key: String, _ what: String, _ end: String = "") -> [String] {
-      let values = entry.values(key).map { TerminalText.escape($0) + end }
+      let all: [String] = key == "chains" ? ownPrefixes(entry) : entry.values(key)
+      let values: [String] = all.map { TerminalText.escape($0) + end }
       return values.isEmpty ? [] : ["\(what) \(values.joined(separator: ", "))"]
     }
     let parts: [[String]] = [
       entry.values("containers").isEmpty ? [] : ["containers of pods, and their control groups"],
       line("mounts", "mounts below"),
-      line("namespaces", "network namespaces", "*"),
+      hasNamespaces(entry) ? ["network namespaces of pods"] : [],
+      hasCNI(entry) ? ["addresses and hostPort rules of pods"] : [],
       entry.values("pinned").isEmpty ? [] : ["CRI-O's namespaces, hostPort rules, logs and state"],
       line("interface", "network interfaces"),
       hasFlannel(entry) ? ["/run/flannel"] : [],
@@ -175,7 +197,7 @@ extension Footprint: HostResource {
     + [VPCCNI.functions, Unit.proxyRules, containerdUsers]
     + [
       PackageResources.footprints_sh, PackageResources.node_remains_sh,
-      PackageResources.pod_data_sh,
+      PackageResources.pod_data_sh, PackageResources.pod_networks_sh,
     ].map(Shell.library)
 
   /// The shell functions that find other users of containerd, and change nothing.

@@ -83,8 +83,8 @@ extension Sysctl: HostResource {
     let key = entry.id.name
     var text = dropIn(of: key).removal(entry)
     if let value = entry["@prior"].flatMap({ Hex.decode($0.utf8) }), !value.isEmpty {
-      let words = [file(of: key), String(decoding: value, as: UTF8.self), "optional"]
-      text += "setting \(Shell.command(words)) || return 1\n"
+      let words = [file(of: key), String(decoding: value, as: UTF8.self)]
+      text += "leave_setting \(Shell.command(words)) || return 1\n"
     }
     return text
   }

@@ -4,7 +4,9 @@
 
 # kill_pods: kills the shims of containerd's namespace k8s.io, and all processes of pods.
 kill_pods() {
-  tries=20
+  tries=20 sandboxes=" $(pod_sandboxes | tr '\n' ' ')"
+  # The cgroup driver systemd writes a UID with underscores.
+  uids=$(printf '%s\n' /var/lib/kubelet/pods/* | grep -Eo '[0-9a-f-]{32,}$' | sed 'p;y/-/_/')
   while pod_processes; do
     # shellcheck disable=SC2086 # a list of processes
     kill -9 $doomed 2>/dev/null
@@ -15,34 +17,65 @@ kill_pods() {
   return 0
 }
 
+# pod_sandboxes: prints the IDs that the runtimes and libcni have recorded for pods. libcni names its files
+# NETWORK-ID-INTERFACE. podman passes K8S_POD_NAME to it too, but no UID.
+pod_sandboxes() {
+  {
+    printf '%s\n' /var/lib/cni/results/kubewright-* /var/lib/cni/cache/results/kubewright-* \
+      /run/containerd/io.containerd.runtime.*/k8s.io/* /run/containerd/io.containerd.grpc.v1.cri/sandboxes/* \
+      /var/lib/dockershim/sandbox/* /var/lib/cri-dockerd/sandbox/*
+    grep -ls '"K8S_POD_UID","[0-9a-f]' /var/lib/cni/results/* /var/lib/cni/cache/results/*
+    crio_configurations
+  } | grep -Eo '[0-9a-f]{64}' | sort -u
+}
+
+# crio_configurations: prints the OCI configuration files of pods. CRI-O shares their directory with podman.
+crio_configurations() { grep -ls io.kubernetes.pod.uid /run/containers/storage/*-containers/*/userdata/config.json; }
+
 # pod_processes: sets $doomed to the processes of pods; fails if there are none.
 pod_processes() {
   doomed=''
   for process in /proc/[0-9]*; do
     number=${process#/proc/}
     [ "$number" != "$$" ] || continue
-    groups='' command=''
-    { while IFS= read -r line; do groups="$groups $line"; done <"$process/cgroup"; } 2>/dev/null
-    case $groups in
-      *kubepods*)
-        # Zombies are still in their control group.
-        { read -r line <"$process/stat"; } 2>/dev/null || continue
-        case ${line##*') '} in
-          Z*) ;;
-          *) doomed="$doomed $number" ;;
-        esac
-        continue
-        ;;
-    esac
-    command=$({ tr '\000' ' ' <"$process/cmdline" | head -c 4096; } 2>/dev/null)
-    case $command in
-      *containerd-shim*' -namespace k8s.io '*) doomed="$doomed $number" ;;
-      # CRI-O's monitors may be in system.slice. The last line is for Kata's virtual machines.
-      *conmon*' /var/run/crio/exits '* | *conmon*' /run/crio/exits '*) doomed="$doomed $number" ;;
-      */containerd-shim-kata-v2' '* | *qemu*' -name sandbox-'*) doomed="$doomed $number" ;;
-    esac
+    if is_in_pod_group "$process"; then
+      # Zombies are still in their control group.
+      { read -r line <"$process/stat"; } 2>/dev/null || continue
+      case ${line##*') '} in Z*) continue ;; esac
+    else
+      serves_pod "$process" || continue
+    fi
+    doomed="$doomed $number"
   done
   [ -n "$doomed" ]
+}
+
+# is_in_pod_group PROCESS: a cluster in a container, such as kind's, has its own kubepods further down.
+is_in_pod_group() {
+  groups=''
+  { while IFS= read -r line; do groups="$groups $line"; done <"$1/cgroup"; } 2>/dev/null
+  case $groups in
+    *:/kubepods*) return 0 ;;
+    *kubepods*) for uid in $uids; do case $groups in *"pod$uid"*) return 0 ;; esac; done ;;
+  esac
+  return 1
+}
+
+# serves_pod PROCESS: shims, CRI-O's monitors and Kata's virtual machines may be outside the groups of pods.
+serves_pod() {
+  command=$({ tr '\000' ' ' <"$1/cmdline" | head -c 4096; } 2>/dev/null)
+  case $command in
+    *containerd-shim*' -namespace k8s.io '* | *conmon*' /var/run/crio/exits '* | *conmon*' /run/crio/exits '*)
+      # Those of a runtime in a container have the same arguments.
+      [ "$(readlink "$1/ns/pid")" = "$(readlink "/proc/$$/ns/pid")" ]
+      return
+      ;;
+    */containerd-shim-kata-v2*' -id '*) command=${command#*' -id '} ;;
+    *qemu*' -name sandbox-'*) command=${command#*' -name sandbox-'} ;;
+    *) return 1 ;;
+  esac
+  case $sandboxes in *" ${command%%[ ,]*} "*) return 0 ;; esac
+  return 1
 }
 
 unmount_below_if_there() {
@@ -54,16 +87,6 @@ remove_network_path() {
   unmount_below_if_there "$1" && rm -rf "$1"
 }
 
-# remove_namespaces PREFIX
-remove_namespaces() {
-  for space in /run/netns/"$1"*; do
-    [ -e "$space" ] || continue
-    umount "$space" 2>/dev/null || umount -l "$space" 2>/dev/null
-    rm -f "$space" || return 1
-  done
-  return 0
-}
-
 # interfaces [master NAME]: prints names. /sys may show another network namespace.
 interfaces() {
   ip -o link show "$@" 2>/dev/null | while read -r _ name _; do
@@ -72,22 +95,12 @@ interfaces() {
   done
 }
 
-# remove_crio_state: removes CRI-O's records and rules, and the namespaces that it pinned under UUIDs.
-# /run/netns has namespaces of other software too.
+# remove_crio_state: removes CRI-O's records and rules.
 remove_crio_state() {
-  hex='[0-9a-f]' four='[0-9a-f][0-9a-f][0-9a-f][0-9a-f]'
-  for kind in net ipc uts user pid; do
-    # shellcheck disable=SC2231 # patterns
-    for space in /run/"$kind"ns/$four$four-$four-$four-$four-$hex*; do
-      [ -e "$space" ] || continue
-      umount "$space" 2>/dev/null || umount -l "$space" 2>/dev/null
-      rm -f "$space" || return 1
-    done
-    [ "$kind" = net ] || rmdir "/run/${kind}ns" 2>/dev/null
-  done
+  rmdir /run/ipcns /run/utsns /run/userns /run/pidns 2>/dev/null
   # Each runtime has a folder in /run, which it shares with podman.
-  for bundle in /run/containers/storage/*-containers/*; do
-    grep -qs io.kubernetes.pod.uid "$bundle/userdata/config.json" || continue
+  for file in $(crio_configurations); do
+    bundle=${file%/userdata/*}
     rm -rf /run/*/"${bundle##*/}"* /run/*/*/"${bundle##*/}"* || return 1
   done
   rm -rf /run/runsc/crio /run/vc/crio || return 1

@@ -41,15 +41,20 @@ has_crio_pods() { grep -qs '"pod-name' /var/lib/containers/storage/*-containers/
 # remove_containerd_pods: the service has stopped, and still has our configuration. A damaged containerd
 # must not prevent the reset that repairs it.
 remove_containerd_pods() {
-  binary=$(command -v /usr/local/kubewright/bin/containerd) || binary=containerd
-  data_root=$(containerd_directory root /var/lib/containerd)
-  run_root=$(containerd_directory state /run/containerd)
-  database=$data_root/io.containerd.metadata.v1.bolt/meta.db
+  find_containerd
   discard_tasks "$data_root" "$run_root" || return 1
   # An interrupted run may have removed the records, and left its daemon.
   [ -e "$state/tmp/containerd.pid" ] || grep -qsF io.cri-containerd.kind "$database" || return 0
   with_own_containerd "$binary" "$data_root" "$run_root" remove_pod_records \
     || note="containerd cannot remove the containers of pods; if $data_root stays, it has their files and secrets"
+}
+
+# find_containerd: sets the variables for its binary, its directories and its database.
+find_containerd() {
+  binary=$(command -v /usr/local/kubewright/bin/containerd) || binary=containerd
+  data_root=$(containerd_directory root /var/lib/containerd)
+  run_root=$(containerd_directory state /run/containerd)
+  database=$data_root/io.containerd.metadata.v1.bolt/meta.db
 }
 
 # containerd_directory KEY DEFAULT: a damaged containerd cannot print its settings.

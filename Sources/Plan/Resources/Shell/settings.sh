@@ -12,3 +12,9 @@ setting() {
   value=$(cat "$1" 2>/dev/null) || value=''
   [ "$value" = "$2" ] || printf '%s\n' "$2" >"$1"
 }
+
+# leave_setting FILE PREVIOUS: the value stays until a reboot if containers of other software need it.
+leave_setting() {
+  case ${spared-} in *" $1 "*) return 0 ;; esac
+  setting "$1" "$2" optional
+}
