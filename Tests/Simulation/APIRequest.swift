@@ -25,7 +25,8 @@ struct ServedKind: Equatable {
     Self("PodDisruptionBudget", "policy"),
     Self("ResourceQuota"), Self("Role", "rbac.authorization.k8s.io"),
     Self("RoleBinding", "rbac.authorization.k8s.io"),
-    Self("EndpointSlice", "discovery.k8s.io"),
+    Self("EndpointSlice", "discovery.k8s.io"), Self("Event"),
+    Self("ValidatingWebhookConfiguration", "admissionregistration.k8s.io", isNamespaced: false),
     Self("ClusterRole", "rbac.authorization.k8s.io", isNamespaced: false),
     Self("ClusterRoleBinding", "rbac.authorization.k8s.io", isNamespaced: false),
   ]

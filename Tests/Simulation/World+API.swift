@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Components
 import Operations
 import Spec
 import Values
@@ -234,9 +235,24 @@ extension World {
     schedule()
   }
 
+  func isBlocked(_ node: String, in store: Int) -> Bool {
+    etcds[store].objects[RegistrationBlock.path].map(RegistrationBlock.names(in:))?.contains(node)
+      == true
+  }
+
+  /// The events of the kubelets that cannot register.
+  func kubeletEvents(in store: Int) -> [JSONValue] {
+    hosts.values.filter { isReady($0) && isBlocked($0.name, in: store) }.map { host -> JSONValue in
+      [
+        "metadata": ["namespace": "default"], "involvedObject": ["name": .string(host.name)],
+        "lastTimestamp": .string(Timestamp.now().description),
+      ]
+    }
+  }
+
   func addNode(_ name: String, to store: Int) {
     let path = "/api/v1/nodes/\(name)"
-    guard etcds[store].objects[path] == nil else { return }
+    guard etcds[store].objects[path] == nil, !isBlocked(name, in: store) else { return }
     etcds[store].objects[path] = [
       "metadata": ["name": .string(name), "labels": ["kubernetes.io/hostname": .string(name)]]
     ]

@@ -29,6 +29,7 @@ extension World {
       case "Pod": pods(on: fields["spec.nodeName"], in: store) + statefulPods(matching: fields)
       case "PodDisruptionBudget": budgets(in: store)
       case "Secret": ownSecrets(in: store)
+      case "Event" where fields["source"] == "kubelet": kubeletEvents(in: store)
       default: []
       }
     return (stored + others).filter { object in

@@ -17,9 +17,10 @@ package struct SpecObjects: Sendable {
   /// The values read from the API.
   ///
   /// `networks` has the networks of the default ServiceCIDR, if it was read. `minor` is nil if the
-  /// API runs the spec's minor.
+  /// API runs the spec's minor. `block` is the `RegistrationBlock`, which depends on the live nodes.
   package typealias Live = (
-    hasForeignDNS: Bool, nodesWithRights: [String], networks: [CIDR]?, minor: Minor?
+    hasForeignDNS: Bool, nodesWithRights: [String], networks: [CIDR]?, minor: Minor?,
+    block: ClusterObject?
   )
 
   private let cluster: ClusterSpec
@@ -105,11 +106,12 @@ package struct SpecObjects: Sendable {
       hasForeignDNS: live.hasForeignDNS,
       keeping: live.nodesWithRights
     )
-    let networks: [APIObject] =
-      (live.networks.map { ServiceNetwork.objects(cluster, beside: $0) } ?? [])
-      .map { APIObject($0.content, reason: $0.reason).asMember }
+    var derived: [ClusterObject] =
+      live.networks.map { ServiceNetwork.objects(cluster, beside: $0) } ?? []
+    if let block = live.block { derived.append(block) }
+    let members: [APIObject] = derived.map { APIObject($0.content, reason: $0.reason).asMember }
     return DesiredObjects(
-      own: (wanted[.objects] ?? []) + networks,
+      own: (wanted[.objects] ?? []) + members,
       order: try ChartOrder(addons == nil ? [] : releases, beside: wanted[.addons] ?? []),
       pruning: addons == nil || manifests == nil
         ? .none : scope == .infrastructure ? .later : .now(except: others, charts: releases),

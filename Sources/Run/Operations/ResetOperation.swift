@@ -154,7 +154,8 @@ package struct ResetOperation: Sendable {
     let elsewhere: Bool = reach != .member
     let event: EtcdRecord.Event = .reset(hosts, all: all, elsewhere: elsewhere)
     try session.state.record(etcd: try session.state.etcd().after(event))
-    try session.state.forgetHosts(hosts + lost)
+    try session.state.forgetHosts(hosts, withoutKeys: true)
+    try session.state.forgetHosts(lost)
     if all || session.state.failedChecks?.host.map(hosts.contains) == true {
       session.state.record(failedChecks: nil)
     }

@@ -239,6 +239,8 @@ struct RuleTests {
       $0["b"].node = nil
     },
     Case("node-missing b") { $0["b"].node = nil },
+    Case("removed-host-runs?") { $0.evidence.returnedHosts = [ReturnedHost("d", .blocked)] },
+    Case("removed-host-runs") { $0.evidence.returnedHosts = [ReturnedHost("d", .forgotten)] },
     Case("node-not-ready b") { $0["b"].node?.isReady = false },
     Case("network-rules-missing b", b: "network FORWARD lacks a rule"),
     Case("proxy-unsynced b") { $0["b"].serviceRules = .pending },

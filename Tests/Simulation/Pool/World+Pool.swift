@@ -182,6 +182,7 @@ extension World {
       guard let host = hosts[name] else { continue }
       let node = host.hostname
       if host.services["kubelet"]?.hasRegistered == false {
+        guard !isBlocked(node, in: store) else { continue }
         hosts[name]?.services["kubelet"]?.hasRegistered = true
         pool?.machines[name]?.isGivenUp = false
         addNode(node, to: store)

@@ -16,6 +16,9 @@ package enum Feature: String, Sendable, CaseIterable {
   case allocatorDualWrite
   /// ValidatingAdmissionPolicy objects are served, also while an upgrade to this minor is planned.
   case admissionPolicies
+  /// Webhooks of `admissionregistration.k8s.io/v1` are served, also while an upgrade to this minor
+  /// is planned.
+  case webhooks
   /// PodSecurityPolicy objects are served.
   case podSecurityPolicy
   /// RuntimeClass objects are served without a CRD.

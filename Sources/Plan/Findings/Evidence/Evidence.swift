@@ -20,6 +20,7 @@ package struct Evidence: Sendable {
   package var unfinished: [UnfinishedOperation] = []
   /// The problems from a run's final comparison that still exist.
   package var leftovers: [Failure] = []
+  package var returnedHosts: [ReturnedHost] = []
   package var activity: Activity = .idle
   /// The hosts on which the last `up` failed; a nil entry means the cluster as a whole.
   package var unrepaired: Set<String?> = []

@@ -47,9 +47,12 @@ package enum JoinScope {
   {
     let kept: [Stage: [ObjectChange]] = objects.mapValues { $0.filter { $0.action != .remove } }
     let bindings: [String] = WorkerRBAC.bindingNames.map { "clusterrolebinding/\($0)" }
+    // The ConfigMap lists the kinds of all objects, and the block may be the first of its kind.
+    let names: [String] =
+      bindings + [RegistrationBlock.title, "configmap/kubewright -n kube-system"]
     return [
       .objects: kept[.objects, default: []].filter {
-        bindings.contains($0.name) || $0.name.hasPrefix("runtimeclass")
+        names.contains($0.name) || $0.name.hasPrefix("runtimeclass")
       },
       .nodes: kept[.nodes, default: []].filter {
         $0.host.map(observedState.newcomers.contains) == true

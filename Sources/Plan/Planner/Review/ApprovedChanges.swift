@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Components
 import Values
 
 /// The effects that the user has confirmed.
@@ -43,8 +44,11 @@ package struct ApprovedChanges: Sendable, Equatable {
     let announced = (earlier.last?.next ?? (hasLeft ? .afterDepartures : .done)).announced
     // Changes on hosts that were skipped need consent anyway, because no plan has shown them.
     let unseen = earlier.last.map { Set($0.unseenHosts) } ?? interruptedWithout ?? []
+    // A removal that was interrupted before its wipe needs the block, which its plan could not list.
+    let removesHost: Bool = items.keys.contains { $0.hasPrefix(Effect.hostPrefix) }
     let effects = all.values.filter { effect in
       !blanket.contains(effect.kind)
+        && !(removesHost && effect.name.hasSuffix(RegistrationBlock.title))
         && (!announced.contains(effect.kind) || effect.host.map(unseen.contains) == true)
     }
     return effects.sorted { $0.name < $1.name }

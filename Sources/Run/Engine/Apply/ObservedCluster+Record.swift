@@ -63,7 +63,7 @@ extension ObservedCluster {
         )
       }
     case .leaving: try state.recordLeaving(hosts)
-    case .left: try state.forgetHosts(hosts)
+    case .left: try state.forgetHosts(hosts, withoutKeys: true)
     }
   }
 

@@ -10,8 +10,8 @@ import Values
 /// Adds the evidence that is not specific to one part: checks, probes, logs and changes.
 extension EvidenceReader {
   /// Returns the facts of the hosts that answer in time.
-  func probe(_ names: [String]? = nil) async throws -> [String: HostFacts] {
-    try await stateReader.fleet.each(of: names) { member in
+  func probe(_ names: [String]? = nil, of fleet: Fleet? = nil) async throws -> [String: HostFacts] {
+    try await (fleet ?? stateReader.fleet).each(of: names) { member in
       // The script for facts has no time limit on the host, so each run would leave its processes.
       let script: String = HostSample.script(forHangsOn: member.spec, limit: limit)
       let answer: Response<HostFacts?> = try await Response(within: limit * 4) {

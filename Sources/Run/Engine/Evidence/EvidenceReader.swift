@@ -57,6 +57,7 @@ package struct EvidenceReader: Sendable {
       nodes = try await addAPI(to: &evidence, clients)
       try await addJoinFaults(to: &evidence, clients)
       try await addLeases(to: &evidence, clients)
+      try await addReturnedHosts(to: &evidence, clients)
       if withProbes { try await addProbes(to: &evidence, clients) }
     }
     evidence.failedChecks = stateReader.state.failedChecks

@@ -24,9 +24,11 @@ struct DepartedHosts {
     let known = try state.previousHosts(of: observedState.cluster).filter { fleet[$0.name] != nil }
     guard observedState.cluster.manages(.allNodes), !known.isEmpty else { return leaving }
     let api = try await unlessDown {
-      try await clients.withAnyAPI { (try await $0.nodes(), try await $0.serverAddresses()) }
+      try await clients.withAnyAPI {
+        (try await $0.nodes(), try await $0.serverAddresses(), try await $0.kubeletEvents())
+      }
     }
-    guard let (nodes, servers) = api else {
+    guard let (nodes, servers, events) = api else {
       leaving.isPartial = true
       return leaving
     }
@@ -36,7 +38,14 @@ struct DepartedHosts {
       host.isLeaving || node(of: host)?.ready == true || servers.contains(host.nodeIP)
         || members.contains(host.name)
     }
-    let found = known.filter { serves($0) || node(of: $0) != nil }
+    func isMember(_ host: KnownHost) -> Bool { serves(host) || node(of: host) != nil }
+    // A host that has come back cannot register, so only its events show which cluster it calls.
+    func isCalling(_ host: KnownHost) -> Bool {
+      guard !isMember(host), observedState.restore == nil, let last = events[host.name]
+      else { return false }
+      return last.advanced(bySeconds: 6 * 60) > Timestamp.now()
+    }
+    let found = known.filter { isMember($0) || events[$0.name] != nil }
     let answers = try await fleet.each(of: found.map(\.name)) { try await $0.access.probe() }
     for host in found where !leaving.lostNodes.contains(host.name) {
       switch answers[host.name] {
@@ -48,7 +57,7 @@ struct DepartedHosts {
         let isBroken: Bool =
           hasKubelet && !serves(host)
           ? try await servesNoCopy(host, probe.facts, observedState) : false
-        if serves(host) || isBroken {
+        if serves(host) || isBroken || hasKubelet && isCalling(host) {
           var spec = host.spec
           // A host with a Node is a worker, even if an interrupted run began to remove that role.
           if node(of: host) != nil { spec.roles.insert(.worker) }
@@ -59,10 +68,11 @@ struct DepartedHosts {
           leaving.remaining.append(
             host.remains("its kubelet does not report to this cluster", remedy: remedy)
           )
-        } else {
+        } else if isMember(host) {
           // This machine never had a kubelet. The Node is from a previous machine of the same name.
           leaving.lostNodes.append(host.name)
         }
+      case _ where !isMember(host): continue
       case _ where node(of: host)?.ready == false: leaving.lostNodes.append(host.name)
       case .success where !host.isLeaving:
         leaving.remaining.append(host.remains("\(host.ssh.address) is another machine now"))

@@ -495,6 +495,10 @@ package struct Observer: Sendable {
       keepsOthers: intent.followsRestore
     )
     reader.spec.scope = scope
+    reader.removed = RemovedMachines(
+      recordedIn: try state.read(),
+      hasData: observedState.etcdRecord.isFormed || observedState.restore != nil
+    )
     guard let running = observedState.running else { return reader }
     let workers: Set<String> = Set(observedState.names(with: .worker))
     reader.mayHaveOtherNodes = running.nodes?.contains { !workers.contains($0.name) } ?? true

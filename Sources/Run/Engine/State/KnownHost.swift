@@ -236,9 +236,10 @@ extension StateDirectory {
     }
   }
 
-  package func forgetHosts(_ names: [String]) throws {
+  /// `withoutKeys` says that the machines were wiped, or that their keys are revoked.
+  package func forgetHosts(_ names: [String], withoutKeys: Bool = false) throws {
     try update { record in
-      record.noteRemoved(names)
+      record.noteRemoved(names, withoutKeys: withoutKeys)
       record.hosts.removeAll { names.contains($0.name) }
       // Keep the addresses: unattended runs use the last confirmed spec, which may still list these
       // hosts. Clearing the source makes `up` look the address up again.

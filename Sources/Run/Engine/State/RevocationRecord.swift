@@ -41,15 +41,18 @@ package struct RemovedHost: Sendable, Equatable, Codable {
   fileprivate let login: String
   /// The open group that it was a member of.
   package let group: String?
+  /// True if its machine was wiped or its keys were revoked.
+  let hasLostKeys: Bool?
 }
 
 extension StateRecord {
-  mutating func noteRemoved(_ names: [String]) {
+  mutating func noteRemoved(_ names: [String], withoutKeys: Bool = false) {
     for host in hosts where names.contains(host.name) {
       let removed: RemovedHost = RemovedHost(
         roles: host.roles,
         login: host.spec.login,
-        group: host.membership?.group
+        group: host.membership?.group,
+        hasLostKeys: withoutKeys ? true : nil
       )
       removedHosts = (removedHosts ?? [:]).merging([host.name: removed]) { $1 }
       guard host.membership != nil else { continue }
@@ -128,6 +131,6 @@ extension StateDirectory {
         record.revokedLogins = Set((record.revokedLogins ?? []) + logins).sorted()
       }
     }
-    try forgetHosts(revocation.hosts)
+    try forgetHosts(revocation.hosts, withoutKeys: true)
   }
 }

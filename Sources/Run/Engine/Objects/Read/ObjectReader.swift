@@ -28,6 +28,8 @@ package struct ObjectReader: Sendable {
   private(set) var isBlind = false
   /// Whether the API may have nodes that are not workers in the spec.
   var mayHaveOtherNodes: Bool = false
+  /// nil if this reader makes no plan.
+  var removed: RemovedMachines?
 
   /// `SpecObjects` explains the arguments.
   package init(
@@ -219,10 +221,13 @@ package struct ObjectReader: Sendable {
     async throws -> DesiredObjects
   {
     async let networks = serviceNetworks(api)
+    async let block = removed?.block(in: cluster, api)
     let hasForeignDNS = try await findsForeignDNS(api)
     var keeping: [String] = []
     if mayHaveOtherNodes, let api { keeping = try await api.nodesWithRights() }
-    let live: SpecObjects.Live = (hasForeignDNS, keeping, try await networks, minor)
+    let live: SpecObjects.Live = (
+      hasForeignDNS, keeping, try await networks, minor, try await block
+    )
     return try spec.desired(releases, beside: manifestsAndPresets(), live)
   }
 
