@@ -28,7 +28,7 @@ from cryptography.x509.oid import ExtendedKeyUsageOID, NameOID
 
 SIGNER = "kubernetes.io/kubelet-serving"
 TAINT = "node.cloudprovider.kubernetes.io/uninitialized"
-CSRS = "/apis/certificates.k8s.io/v1/certificatesigningrequests"
+CERTIFICATES = "/apis/certificates.k8s.io"
 GROUPS = "rbac.authorization.k8s.io"
 BINDINGS = {
     # EKS's own: nodes enter by a token, not by a certificate, and ask for server certificates alone.
@@ -99,6 +99,9 @@ class Controllers:
     def __init__(self, api, authority, state):
         self.api, self.authority, self.state = api, authority, state
         self.told = set()
+        # Before 1.19 the version is v1beta1, whose requests name no signer.
+        version = api.call("GET", CERTIFICATES)["preferredVersion"]["version"]
+        self.requests = f"{CERTIFICATES}/{version}/certificatesigningrequests"
 
     def instance(self, node):
         """The address and metadata of the instance whose private DNS name is `node`."""
@@ -125,9 +128,9 @@ class Controllers:
         return next((entry["address"] for entry in addresses if entry["type"] == "InternalIP"), None)
 
     def round(self):
-        for request in self.api.call("GET", CSRS)["items"]:
+        for request in self.api.call("GET", self.requests)["items"]:
             conditions = request["status"].get("conditions", [])
-            if request["spec"]["signerName"] == SIGNER and not conditions:
+            if request["spec"].get("signerName", SIGNER) == SIGNER and not conditions:
                 self.certificate(request)
         for node in self.api.call("GET", "/api/v1/nodes")["items"]:
             if any(taint["key"] == TAINT for taint in node["spec"].get("taints", [])):
@@ -142,9 +145,9 @@ class Controllers:
             return
         approved = {"type": "Approved", "status": "True", "reason": "AutoApproved", "message": "EKS's signer"}
         request["status"]["conditions"] = [approved]
-        request = self.api.call("PUT", f"{CSRS}/{name}/approval", request)
+        request = self.api.call("PUT", f"{self.requests}/{name}/approval", request)
         request["status"]["certificate"] = base64.b64encode(self.authority.sign(csr, names)).decode()
-        self.api.call("PUT", f"{CSRS}/{name}/status", request)
+        self.api.call("PUT", f"{self.requests}/{name}/status", request)
         values = ", ".join(str(value.value) for value in names)
         self.say(f"signed {name} for {spec['username']}: {values}")
 

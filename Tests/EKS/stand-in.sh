@@ -166,14 +166,17 @@ users: [{name: apiserver}]
 contexts: [{name: authenticator, context: {cluster: authenticator, user: apiserver}}]
 current-context: authenticator
 END
+  # Before 1.17, the webhook has only one version.
+  webhook_version=--authentication-token-webhook-version=v1
+  [ "$(echo "$kubernetes" | cut -d . -f 2)" -ge 17 ] || webhook_version=
   # shellcheck disable=SC2016 # expands on the host
   on eks sh -c '
     unit=/etc/systemd/system/kube-apiserver.service
     command=$(awk "/^ExecStart=/ {on = 1} on {print} on && !/\\\\$/ {exit}" $unit)
     mkdir -p $unit.d
-    printf "[Service]\nExecStart=\n%s \\\\\n  --authentication-token-webhook-config-file=/etc/kubernetes/authenticator.yaml \\\\\n  --authentication-token-webhook-version=v1 \\\\\n  --authentication-token-webhook-cache-ttl=10s\n" "$command" >$unit.d/eks.conf
+    printf "[Service]\nExecStart=\n%s \\\\\n  --authentication-token-webhook-config-file=/etc/kubernetes/authenticator.yaml \\\\\n  --authentication-token-webhook-cache-ttl=10s %s\n" "$command" "$1" >$unit.d/eks.conf
     systemctl daemon-reload
-    systemctl restart kube-apiserver'
+    systemctl restart kube-apiserver' sh "$webhook_version"
   run kubeconfig >"$state/admin.kubeconfig"
   start signer python3 $eks/signer.py --kubeconfig "$state/admin.kubeconfig" --ca "$ca.crt:$ca.key" \
     --state "$state"
@@ -254,7 +257,7 @@ WantedBy=multi-user.target
 END
   on "$1" sh -c 'systemctl daemon-reload; systemctl enable --quiet aws-node; systemctl restart aws-node'
   put "$1" "/etc/cni/net.d/${2:-10-aws.conflist}" 644 <<END
-{"cniVersion": "0.4.0", "name": "aws-cni", "plugins": [
+{"cniVersion": "${cni_version:-0.4.0}", "name": "aws-cni", "plugins": [
   {"type": "bridge", "bridge": "eni0", "isGateway": true, "isDefaultGateway": true, "hairpinMode": true, "ipMasq": false,
    "ipam": {"type": "host-local", "ranges": [[{"subnet": "$own"}]]}},
   {"type": "portmap", "capabilities": {"portMappings": true}, "snat": true}]}
@@ -288,7 +291,7 @@ END
   put "$1" /etc/systemd/system/kube-proxy-addon.service 644 <<END
 [Service]
 ExecStart=/opt/kube-proxy/kube-proxy --kubeconfig=/var/lib/kube-proxy/kubeconfig --hostname-override=$2 \\
-  --proxy-mode=iptables --conntrack-max-per-core=0 --metrics-bind-address=127.0.0.1:10249
+  --proxy-mode=iptables --conntrack-max-per-core=0
 Restart=always
 RestartSec=2
 [Install]
