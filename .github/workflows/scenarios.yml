@@ -58,7 +58,7 @@ jobs:
           # These need binaries or charts that the caller provides, or cgroup v1. Any other skip fails.
           MAY_SKIP: >-
             crio network-policy wireguard centos-tools centos-on-eks/pods ingress/charts ingress/load-balancer
-            ingress/policy
+            ingress/policy eks-1-11 eos-1-12
 
   static:
     strategy:
