@@ -77,6 +77,26 @@ import Values
     #expect(try await sandbox.changes(for: desired).isEmpty)
   }
 
+  @Test(arguments: [(true, true), (true, false), (false, true)])
+  func aSandboxStaysWhileItsPodsRun(isNode: Bool, hasPod: Bool) async throws {
+    let sandbox = try await Sandbox()
+    try await sandbox.converge(Self.pack("old", in: sandbox))
+    if isNode { try sandbox.write("", to: "/stub/active/kubelet.service") }
+    let changes = try await sandbox.changes(for: [])
+    try sandbox.write(try sandbox.script(for: [], changes), to: "/remove")
+    let result = try await sandbox.run(
+      """
+      cp /usr/bin/dash /opt/demo/shim && mkfifo /tmp/idle
+      /opt/demo/shim -c '\(hasPod ? "sleep 300 &" : "") : >/tmp/ready; read -r _ </tmp/idle' &
+      until [ -e /tmp/ready ]; do sleep 0.1; done
+      sh /remove
+
+      """
+    )
+    #expect((result.exitCode != 0) == (isNode && hasPod), "\(Unexpected(result))")
+    #expect(sandbox.exists("/opt/demo/bin/shim") == (isNode && hasPod))
+  }
+
   @Test(arguments: Userland.allCases, [true, false])
   func aBadArchiveLeavesThePreviousRelease(_ userland: Userland, isCut: Bool) async throws {
     let sandbox = try await Sandbox(userland)

@@ -52,10 +52,29 @@ is_unpacked() {
   [ ! -L "$1" ] && [ -f "$1/.kubewright-archive" ]
 }
 
+# is_running_from FOLDER ASIDE: whether a program from there has a child; the shims of ended pods may stay, but have none.
+# A repair moves the programs of running pods aside, and deletes them.
+is_running_from() {
+  # shellcheck disable=SC2010,SC2013 # one ls instead of a readlink for each link; the paths have no spaces
+  for shim in $(ls -l /proc/[0-9]*/exe 2>/dev/null | grep -F -e " -> $1/" -e " -> $2/" | sed 's,.* /proc/\([0-9]*\)/exe .*,\1,'); do
+    for child in $(grep -ls "^PPid:[[:space:]]*$shim\$" /proc/[0-9]*/status); do
+      if grep -qs '^State:[[:space:]]*[^Z[:space:]]' "$child"; then return 0; fi
+    done
+  done
+  return 1
+}
+
 # remove_unpacked FOLDER: renames it first, so that no part of it stays without its mark.
 remove_unpacked() {
   aside=${1%/*}/.kubewright-${1##*/}
   rm -rf "$aside" || return 1
   is_unpacked "$1" || return 0
+  # Without their handler, the runtime could no longer stop these pods. A reset has stopped the kubelet by now.
+  tries=10
+  while is_running_from "$1" "$aside" && [ "$(systemctl is-active kubelet.service)" = active ]; do
+    tries=$((tries - 1))
+    [ "$tries" -gt 0 ] || refuse "pods still run in the sandbox of $1: delete them, and run \`kubewright up\` again" || return 1
+    sleep 1
+  done
   mv "$1" "$aside" && rm -rf "$aside"
 }
