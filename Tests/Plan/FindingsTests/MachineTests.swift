@@ -188,6 +188,7 @@ struct MachineTests {
       done
       echo a >whole/kernel
       for name in whole damaged gone; do echo "unpacked:$home/$name"; done >manifest
+      echo file:/etc/kata-containers/lost.toml >>manifest
       try_handlers /bin/sh "$home/shim"
       """#
     let output: String = try await Command.run(
@@ -195,9 +196,11 @@ struct MachineTests {
     ).output
     let found: [HostProbes.Program] = HostSample(output, during: 0...0).probes.programs
     #expect(
-      found.map { $0.file.split(separator: "/").last } == ["shim", "kernel", ".kubewright-archive"]
+      found.map { $0.file.split(separator: "/").last } == [
+        "shim", "kernel", ".kubewright-archive", "lost.toml",
+      ]
     )
-    #expect(found.map(\.origin) == [.owner, .kubewright, .kubewright])
+    #expect(found.map(\.origin) == [.owner, .kubewright, .kubewright, .kubewright])
   }
 
   @Test(.needsLinux, .needsPackages, arguments: shells)

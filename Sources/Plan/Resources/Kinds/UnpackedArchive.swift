@@ -64,7 +64,7 @@ extension UnpackedArchive: HostResource {
     // Plan the repair as `.create`: `.update` would drain the node first, and pods cannot stop
     // while their sandbox binaries are missing.
     return observed["value"].map {
-      change(.create, "unpack again: \(TerminalText.escape(String($0.prefix(200)))) is missing")
+      change(.create, "unpack again, for \(TerminalText.escape(String($0.prefix(200))))")
     }
   }
 
