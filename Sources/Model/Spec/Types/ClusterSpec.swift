@@ -30,7 +30,7 @@ package struct ClusterSpec: Sendable, Equatable {
   @Boxed package var maintenance: MaintenanceSpec = MaintenanceSpec()
   @Boxed var postponed = PostponedChecks()
   var places: KeyLocations = KeyLocations()
-  var omitted: OmittedKeys = OmittedKeys()
+  var omitted = OmittedKeys()
 
   package init(
     name: String,

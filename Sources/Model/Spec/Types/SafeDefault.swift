@@ -122,7 +122,7 @@ extension ClusterSpec {
   func withDefaults(_ context: DecodingContext) -> Self {
     guard !isEKS, context.minor(of: self) != nil else { return self }
     var spec: Self = self
-    let path: SpecPath = SpecPath("spec", "pki")
+    let path = SpecPath("spec", "pki")
     let followsLeaves: Bool =
       context.isWritten(path["leafHours"]) || pki.authorityHours < PKISpec.defaultHostHours
     spec.pki.hostHours = pki.hostHours ?? (followsLeaves ? pki.leafHours : PKISpec.defaultHostHours)

@@ -45,7 +45,7 @@ package struct BackupOperation: Sendable {
     try session.requireCurrent()
     let applied: String? = try session.state.read().runningSpec()?.text
     let text: String = applied ?? session.specText ?? session.cluster.text
-    let kept: SavedFiles = SavedFiles(in: session.state.path, besideSpec: spec)
+    let kept = SavedFiles(in: session.state.path, besideSpec: spec)
     try await SecretDirectory.with(besideSpec: spec) { directory in
       try AtomicFile.write(
         Array(text.utf8),

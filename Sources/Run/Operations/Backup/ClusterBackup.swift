@@ -74,7 +74,7 @@ package struct ClusterBackup: Sendable {
     }
     let file: String = "\(directory)/\(spec)"
     guard let bytes = FileManager.default.contents(atPath: file) else { return }
-    let text: String = String(decoding: bytes, as: UTF8.self)
+    let text = String(decoding: bytes, as: UTF8.self)
     let current: String = Migrations.spec(text)
     if current != text { try AtomicFile.write(Array(current.utf8), to: file, isSynced: false) }
   }
