@@ -13,7 +13,7 @@ struct PatchFaultTests {
     case beforeServers, afterServers, betweenReboots, inReboot, afterReboots
 
     var record: StateRecord {
-      var record: StateRecord = StateRecord()
+      var record = StateRecord()
       switch self {
       case .beforeServers, .afterServers:
         record.unfinishedRun = UnfinishedRun(upgrade: KubernetesVersion(1, 34, 3))

@@ -232,15 +232,15 @@ import Foundation
   @Test func `a migration is no local change of the shared state`() throws {
     try with(format: 1) { state, scratch in
       try scratch.write("key", to: ".kubewright/c/pki/a")
-      let record: Digest = Digest(of: try scratch.text(of: ".kubewright/c/state.json"))
-      let recorded: Digest = Digest(of: "\(record)\na \(Digest(of: "key"))\n")
+      let record = Digest(of: try scratch.text(of: ".kubewright/c/state.json"))
+      let recorded = Digest(of: "\(record)\na \(Digest(of: "key"))\n")
       let found: Digest = try state.digest()
       #expect(found == recorded)
     }
   }
 
   @Test func `a damaged spec is no missing one`() throws {
-    var record: StateRecord = StateRecord()
+    var record = StateRecord()
     let missing: ClusterSpec? = try record.appliedSpec()
     #expect(missing == nil)
     record.agreedSpec = "spec: {"

@@ -154,10 +154,10 @@ try_programs() {
 # try_handlers PATH...: tries the programs that the spec names, and looks for the files and settings of sandboxes.
 try_handlers() {
   for name; do try_program "$name" +; done
-  sed -n 's/^unpacked:\([^ ]*\).*/\1/p' "$home/manifest" | while read -r folder; do
-    lost=$folder/.kubewright-archive
-    [ ! -f "$lost" ] || lost=$(lost_file "$folder")
-    [ -z "$lost" ] || printf 'unrunnable %s %s - the file is missing or damaged\n' "$folder" "$lost"
+  sed -n 's/^unpacked:\([^ ]*\).*/\1/p' "$home/manifest" | while read -r directory; do
+    lost=$directory/.kubewright-archive
+    [ ! -f "$lost" ] || lost=$(lost_file "$directory")
+    [ -z "$lost" ] || printf 'unrunnable %s %s - the file is missing or damaged\n' "$directory" "$lost"
   done
   grep -Eo '^file:/etc/(kata-containers|clear-containers|containerd/runsc)/[^ ]*' "$home/manifest" | while read -r id; do
     [ -s "${id#file:}" ] || printf 'unrunnable sandboxes %s - the file is missing or damaged\n' "${id#file:}"

@@ -40,7 +40,7 @@ extract() {
   sync -f "$tree" 2>/dev/null || sync
 }
 
-# list_files FOLDER: prints the programs, the other files with contents, and the links, for `lost_file`.
+# list_files DIRECTORY: prints the programs, the other files with contents, and the links, for `lost_file`.
 list_files() (
   cd "$1" || exit
   find . -type f -size +0 -perm -100 | sed 's,^\./,x ,'
@@ -52,7 +52,7 @@ is_unpacked() {
   [ ! -L "$1" ] && [ -f "$1/.kubewright-archive" ]
 }
 
-# is_running_from FOLDER ASIDE: whether a program from there has a child; the shims of ended pods may stay, but have none.
+# is_running_from DIRECTORY ASIDE: whether a program from there has a child. Shims of ended pods stay, but have none.
 # A repair moves the programs of running pods aside, and deletes them.
 is_running_from() {
   # shellcheck disable=SC2010,SC2013 # one ls instead of a readlink for each link; the paths have no spaces

@@ -1,8 +1,8 @@
 # shellcheck shell=sh
 # SPDX-License-Identifier: Apache-2.0
-# Prints which archive a folder was unpacked from, and whether it lacks a file.
+# Prints which archive a directory was unpacked from, and whether it lacks a file.
 
-# unpacked LABEL FOLDER...: an empty folder counts as none.
+# unpacked LABEL DIRECTORY...: an empty directory counts as none.
 unpacked() {
   while [ $# -gt 0 ]; do
     if [ -L "$2" ] || [ -n "$(ls -A "$2" 2>/dev/null)" ]; then printf 'exists %s\n' "$1"; fi
@@ -16,7 +16,7 @@ unpacked() {
   done
 }
 
-# lost_file FOLDER: prints the first unpacked file that is missing, empty or no longer executable.
+# lost_file DIRECTORY: prints the first unpacked file that is missing, empty or no longer executable.
 lost_file() {
   while read -r kind name; do
     case $kind in
