@@ -56,6 +56,24 @@ import Foundation
     #expect(restored == "applied")
   }
 
+  @Test func anotherOperatorsBackupHasTheFilesAsTheyWereApplied() throws {
+    let (first, second, shared) = (try Scratch(), try Scratch(), try Scratch())
+    let states = try [first, second].map { checkout in
+      let state = StateDirectory(besideSpec: checkout.path + "/c.yaml", cluster: "test")
+      try state.create()
+      try state.update { $0.agreedSpec = Self.spec }
+      return state
+    }
+    try first.write("applied", to: "edited")
+    try second.write("pending", to: "edited")
+    try SavedFiles.keepApplied(in: states[0])
+
+    _ = try SavedFiles.saveAgreed(of: states[0], in: shared.path)
+    try SavedFiles.keep(from: shared.path, in: states[1])
+    let copy = try #require(SavedFiles.kept("edited", in: states[1]))
+    #expect(try String(contentsOfFile: copy, encoding: .utf8) == "applied")
+  }
+
   @Test func missingFilesComeBackOnlyIntoTheSpecsDirectory() throws {
     let backup = try Scratch()
     let old = try Scratch()

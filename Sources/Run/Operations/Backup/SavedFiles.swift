@@ -92,14 +92,11 @@ package struct SavedFiles {
 extension SavedFiles {
   /// Copies the last applied spec and its files into `directory`; returns the warnings of `save`.
   ///
-  /// It does so only if hosts copy the shared state off site, or the maintenance service needs the
-  /// files. The record contains that spec and a digest of the files, so each applied change creates
-  /// a new version of the shared state.
+  /// Backups of other operators, copies off the hosts and the maintenance service all need them.
+  /// The record contains that spec and a digest of the files, so each applied change creates a new
+  /// version of the shared state.
   static func saveAgreed(of state: StateDirectory, in directory: String) throws -> [String] {
-    let record: StateRecord = try state.read()
-    guard let text = record.agreedSpec, let cluster = try record.appliedSpec(),
-      cluster.etcd.snapshots.copiesState || cluster.needsMaintenance
-    else { return [] }
+    guard let text = try state.read().agreedSpec else { return [] }
     try AtomicFile.write(
       Array(text.utf8),
       to: "\(directory)/\(ClusterBackup.spec)",
