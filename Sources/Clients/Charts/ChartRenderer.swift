@@ -39,7 +39,8 @@ package struct ChartRenderer: Sendable {
     for (index, chart) in charts.enumerated() {
       let warnings: [String]? = try await chart.succession?.check(
         releases[index].objects,
-        beside: all
+        beside: all,
+        on: api
       ) {
         try await api?.get($0)
       }
@@ -163,9 +164,8 @@ package struct ChartRenderer: Sendable {
     if let state = record.state(of: chart.spec, digest: chart.digest) { return state }
     // The install hooks of a release that Helm has deployed must not run again.
     let selector = "owner%3Dhelm%2Cstatus%3Ddeployed%2Cname%3D\(chart.spec.name)"
-    let found = try await api.get(
-      "/api/v1/namespaces/\(chart.spec.namespace)/secrets?limit=1&labelSelector=\(selector)"
-    )
-    return .due(found?["items"]?[0] == nil ? .install : .upgrade)
+    let path: String =
+      "/api/v1/namespaces/\(chart.spec.namespace)/secrets?labelSelector=\(selector)"
+    return .due(try await api.listMetadata(path) { _ in }.isEmpty ? .install : .upgrade)
   }
 }

@@ -50,7 +50,12 @@ struct PresetUpgradeCheck: Sendable {
 
   /// Returns the warnings for a plan; `others` has the objects of manifests and of all charts.
   /// - Throws: `Failure` (`preflight`).
-  func check(_ rendered: [APIObject], beside others: [APIObject] = [], get: Reader) async throws
+  func check(
+    _ rendered: [APIObject],
+    beside others: [APIObject] = [],
+    on api: KubernetesAPI? = nil,
+    get: Reader
+  ) async throws
     -> [String]
   {
     guard release.workload != nil else { return [] }
@@ -73,7 +78,7 @@ struct PresetUpgradeCheck: Sendable {
       }
       return warnings
     }
-    for label in release.uniqueLabels { try await refuseTwin(label, among: others, get) }
+    for label in release.uniqueLabels { try await refuseTwin(label, among: others, api) }
     for rival in rivals {
       for other in rival.releases.compactMap(\.workload) {
         let live = try await get(Self.path(of: other, in: rival))
@@ -118,14 +123,14 @@ struct PresetUpgradeCheck: Sendable {
   private func refuseTwin(
     _ label: (key: String, value: String),
     among others: [APIObject],
-    _ get: Reader
+    _ api: KubernetesAPI?
   ) async throws {
     guard let kind = release.workload?.kind else { return }
     let selector: String = "\(label.key)=\(label.value)".percentEncoded
-    let list: JSONValue? = try await get(
+    let list: [JSONValue]? = try await api?.list(
       "/apis/apps/v1/\(kind.lowercased())s?labelSelector=\(selector)"
     )
-    let live: [APIObject] = (list?["items"]?.array ?? []).map {
+    let live: [APIObject] = (list ?? []).map {
       APIObject($0.merging(["kind": .string(kind)]), reason: "")
     }
     let twin: APIObject? = (live + others).first { object in

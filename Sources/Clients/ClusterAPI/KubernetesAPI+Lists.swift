@@ -3,14 +3,6 @@
 package import Values
 
 extension KubernetesAPI {
-  /// The number of objects in one page of a list.
-  ///
-  /// A node with many images takes more than 20 KB.
-  private static let pageSize = 250
-
-  /// The maximum number of times that a list restarts because its continue token expired.
-  private static let restartLimit = 5
-
   /// Returns all objects of the collection at `path`, which may have a query; none if it does not
   /// exist.
   ///
@@ -19,55 +11,39 @@ extension KubernetesAPI {
     try await list(path) { $0 }
   }
 
-  /// Like `list`, but keeps only what `read` returns for each object.
-  ///
-  /// It paginates, because a single response with all objects of a large cluster would be too
-  /// large.
-  package func list<Item>(
-    _ path: String,
-    _ read: (JSONValue) -> Item
-  ) async throws -> [Item] {
-    try await versionedList(path, without: [], read).items
+  /// Like `list`, but keeps only what `read` returns for each object, and ends after `limit` objects.
+  package func list<Item>(_ path: String, limit: Int = .max, _ read: (JSONValue) -> Item)
+    async throws -> [Item]
+  {
+    try await ListReader(api: self, path: path, limit: limit).all(read).items
   }
 
   /// Like `list`, but drops the objects' `managedFields`, which make up nearly half of a pod's
   /// JSON.
   package func skim<Item>(_ path: String, _ read: (JSONValue) -> Item) async throws -> [Item] {
-    try await versionedList(path, without: Self.managedFields, read).items
+    try await ListReader(api: self, path: path, skipped: Self.managedFields).all(read).items
   }
 
-  static let managedFields: [String] = ["items", "metadata", "managedFields"]
+  static let managedFields: [String] = ["metadata", "managedFields"]
 
-  /// Like `list`, and also returns the resourceVersion to start a watch from.
-  func versionedList<Item>(
-    _ path: String,
-    without keys: [String],
-    _ read: (JSONValue) -> Item
-  ) async throws -> (items: [Item], version: String?) {
-    var items: [Item] = []
-    var rest = ""
-    var restarts = 0
-    while true {
-      let separator = path.contains("?") ? "&" : "?"
-      let page =
-        "\(path)\(separator)limit=\(Self.pageSize)"
-        + (rest.isEmpty ? "" : "&continue=\(rest.percentEncoded)")
-      let reply = try await settled { try await send("GET", page) }
-      if reply.status == 404 { return ([], nil) }
-      // The continue token expires after a few minutes, so start the list again.
-      if reply.status == 410, !rest.isEmpty, restarts < Self.restartLimit {
-        items = []
-        rest = ""
-        restarts += 1
-        continue
-      }
-      guard reply.succeeded, let answer = JSONValue.parse(reply.body, without: keys) else {
-        throw refused("GET", path, reply)
-      }
-      items += (answer["items"]?.array ?? []).map(read)
-      rest = answer["metadata"]?["continue"]?.string ?? ""
-      if rest.isEmpty { return (items, answer["metadata"]?["resourceVersion"]?.string) }
+  /// Like `skim`, but asks the server to send only the `metadata` of each object.
+  package func listMetadata<Item>(_ path: String, _ read: (JSONValue) -> Item) async throws
+    -> [Item]
+  {
+    let type: String = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
+    return try await SecureClient.$accepted.withValue("\(type),application/json") {
+      try await skim(path, read)
     }
+  }
+
+  /// Like `list`, but lets the server answer from its cache instead of reading all objects in etcd.
+  package func listCached(_ path: String) async throws -> [JSONValue] {
+    try await ListReader(api: self, path: path, mayBeStale: true).all { $0 }.items
+  }
+
+  /// Returns the resourceVersion from which a watch gets only the later changes of a collection.
+  package func version(ofList path: String) async throws -> String? {
+    try await ListReader(api: self, path: path, limit: 1).all { _ in }.version
   }
 
   /// Returns the pods that pass a test of their metadata, for which there is no selector.
@@ -76,10 +52,8 @@ extension KubernetesAPI {
   package func pods(limit: Int = .max, where passes: (JSONValue) -> Bool) async throws
     -> [JSONValue]
   {
-    let type: String = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
-    let listed: [NodePod?] = try await SecureClient.$accepted.withValue("\(type),application/json")
-    {
-      try await skim("/api/v1/pods") { passes($0) ? NodePod($0) : nil }
+    let listed: [NodePod?] = try await listMetadata("/api/v1/pods") {
+      passes($0) ? NodePod($0) : nil
     }
     let chosen: [NodePod] = Array(listed.compactMap(\.self).prefix(limit))
     let whole: [JSONValue?] = try await chosen.concurrentMap(limit: 16) {

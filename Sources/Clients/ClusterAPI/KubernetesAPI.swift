@@ -42,6 +42,8 @@ package struct KubernetesAPI: Sendable {
   }
 
   /// Reads the object at `path`; returns nil if it does not exist.
+  ///
+  /// A collection needs `list`.
   /// - Throws: `Failure` for any other error than 404.
   package func get(_ path: String) async throws -> JSONValue? {
     let reply = try await settled { try await send("GET", path) }
@@ -150,10 +152,12 @@ package struct KubernetesAPI: Sendable {
     return value
   }
 
-  /// Sends a request, and retries it up to ten times while the server answers 429.
+  /// Sends a request, and retries it while the server answers 429, until ten seconds have passed.
   ///
   /// After a 429, the server has made no change. It is busy, or is still filling a kind's watch
-  /// cache, as on the first request for a custom resource.
+  /// cache, as on the first request for a custom resource. Each retry waits as long as the server
+  /// asks, which is at most 32 s. Source: flowcontrol/dropped_requests_tracker.go and
+  /// cacher/util.go of k8s.io/apiserver.
   func send(
     _ method: String,
     _ path: String,
@@ -161,8 +165,11 @@ package struct KubernetesAPI: Sendable {
     contentType: String = "application/json"
   ) async throws -> SecureClient.Reply {
     var reply = try await client.send(method, path, body: body, contentType: contentType)
-    for _ in 0..<10 where reply.status == 429 {
-      try await Time.sleep(for: .seconds(1))
+    var waited: Int = 0
+    while reply.status == 429, waited < 10 {
+      let pause: Int = min(max(reply.retryAfter ?? 1, 1), 32)
+      try await Time.sleep(for: .seconds(pause))
+      waited += pause
       reply = try await client.send(method, path, body: body, contentType: contentType)
     }
     return reply

@@ -24,9 +24,12 @@ package struct NodeWatch: Sendable {
   package mutating func update(from api: KubernetesAPI) async throws {
     if let version, try await follow(version, api) { return }
     version = nil
-    let list = try await api.versionedList("/api/v1/nodes", without: KubernetesAPI.managedFields) {
-      NodeStatus($0)
-    }
+    let list = try await ListReader(
+      api: api,
+      path: "/api/v1/nodes",
+      skipped: KubernetesAPI.managedFields
+    )
+    .all { NodeStatus($0) }
     nodes = [:]
     for node in list.items where names.contains(node.name) { nodes[node.name] = node }
     version = list.version

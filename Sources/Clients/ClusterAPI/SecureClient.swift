@@ -23,9 +23,13 @@ package struct SecureClient: Sendable {
     package let body: [UInt8]
     /// The texts of its Warning headers, which may quote the request.
     package let warnings: [String]
+    /// The seconds in its Retry-After header.
+    package let retryAfter: Int?
 
     /// Each of `warningHeaders` has the form `299 - "text"`.
-    package init(status: Int, body: [UInt8], warningHeaders: [String] = []) {
+    package init(status: Int, body: [UInt8], warningHeaders: [String] = [], retryAfter: Int? = nil)
+    {
+      self.retryAfter = retryAfter
       self.status = status
       self.body = body
       warnings = warningHeaders.map { header in
@@ -171,25 +175,44 @@ package struct SecureClient: Sendable {
   /// `path` starts with a slash and may have a query. `deadline` is for the whole exchange, and
   /// `limit` is the maximum size of the response in bytes.
   ///
-  /// - Throws: `Failure` (`unreachable`) with the reason of TLS or the socket.
+  /// - Throws: `Failure` (`unreachable`) with the reason of TLS or the socket, or (`step`) with the
+  ///   status `tooLarge`.
   package func send(
     _ method: String = "GET",
     _ path: String,
     body: [UInt8]? = nil,
     contentType: String = "application/json",
     deadline: Duration = .seconds(15),
-    limit: Int = 16 << 20
+    limit: Int = SecureClient.largestReply
   ) async throws -> Reply {
     if case .simulated(let exchange) = channel { return try await exchange(method, path, body) }
     return try await execute(method, path, body, contentType, deadline) { response in
-      let buffer = try await response.body.collect(upTo: limit)
-      return Reply(
-        status: Int(response.status.code),
-        body: Array(buffer.readableBytesView),
-        warningHeaders: response.headers["Warning"]
-      )
+      do {
+        return Reply(
+          status: Int(response.status.code),
+          body: Array(try await response.body.collect(upTo: limit).readableBytesView),
+          warningHeaders: response.headers["Warning"],
+          retryAfter: response.headers.first(name: "Retry-After").flatMap { Int($0) }
+        )
+      } catch is NIOTooManyBytesError {
+        var failure = Failure(
+          .step,
+          "\(method) \(base)\(path)",
+          why: "the response has more than \(limit) bytes"
+        )
+        failure.status = Self.tooLarge
+        throw failure
+      }
     }
   }
+
+  /// The size of a response that holds any single object.
+  ///
+  /// etcd stores up to 1.5 MiB for a key, and JSON needs up to six bytes for each of them.
+  package static let largestReply: Int = 16 << 20
+
+  /// The `status` of the failure for a response that exceeds its limit.
+  static let tooLarge: Int = 413
 
   /// Sends a request whose response may be of any size, and streams its records to `read`.
   ///
@@ -217,7 +240,7 @@ package struct SecureClient: Sendable {
       for try await buffer in response.body {
         for record in records.append(Array(buffer.readableBytesView)) { try read(record) }
         if isDone() { return Int(response.status.code) }
-        guard records.rest.count < Self.longestLine else {
+        guard records.rest.count < Self.largestReply else {
           throw Failure(.unreachable, "\(method) \(base)\(path)", why: "a line is too long")
         }
       }
@@ -228,8 +251,6 @@ package struct SecureClient: Sendable {
 
   /// The media types that requests ask for.
   @TaskLocal static var accepted: String = "application/json"
-
-  private static let longestLine = 4 << 20
 
   private func execute<Result>(
     _ method: String,

@@ -151,9 +151,9 @@ package struct SpecObjects: Sendable {
   package var keepsForeignDNS: Bool { hasAddons && cluster.addons.dns.type == nil }
 
   /// Whether a service that Kubewright did not create has the cluster's DNS address.
-  package func hasForeignDNS(in services: JSONValue?) -> Bool {
+  package func hasForeignDNS(in services: [JSONValue]) -> Bool {
     let address = cluster.network.dnsServiceAddress.description
-    return (services?["items"]?.array ?? []).contains { service in
+    return services.contains { service in
       service["spec"]?["clusterIP"]?.string == address
         && service["metadata"]?["labels"]?[ApplySet.memberLabel] == nil
     }

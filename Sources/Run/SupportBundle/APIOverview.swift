@@ -11,11 +11,14 @@ enum APIOverview: String, CaseIterable {
 
   var path: String {
     switch self {
-    case .nodes: "/api/v1/nodes?limit=5000"
-    case .pods: "/api/v1/namespaces/kube-system/pods?limit=2000"
-    case .events: "/api/v1/events?fieldSelector=type%3DWarning&limit=2000"
+    case .nodes: "/api/v1/nodes"
+    case .pods: "/api/v1/namespaces/kube-system/pods"
+    case .events: "/api/v1/events?fieldSelector=type%3DWarning"
     }
   }
+
+  /// The maximum number of objects.
+  var limit: Int { self == .nodes ? 5000 : 2000 }
 
   /// The fields to keep.
   private var fields: [String] {
@@ -38,16 +41,12 @@ enum APIOverview: String, CaseIterable {
     }
   }
 
-  func summary(of list: JSONValue) -> JSONValue {
-    .array(
-      (list["items"]?.array ?? []).map { item in
-        .ordered(
-          fields.compactMap { field in
-            let keys = field.split(separator: ".").map(String.init)
-            let value = keys.reduce(Optional(item)) { $0?[$1] }
-            return value.map { (key: keys.last ?? field, value: $0) }
-          }
-        )
+  func summary(of item: JSONValue) -> JSONValue {
+    .ordered(
+      fields.compactMap { field in
+        let keys = field.split(separator: ".").map(String.init)
+        let value = keys.reduce(Optional(item)) { $0?[$1] }
+        return value.map { (key: keys.last ?? field, value: $0) }
       }
     )
   }

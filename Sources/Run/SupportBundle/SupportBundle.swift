@@ -134,8 +134,10 @@ package struct SupportBundle: Sendable {
 
   private func read(_ overview: APIOverview) async throws -> String {
     let clients = try await session.stateReader.recordedControlPlane().clients
-    let list = try await clients.withAnyAPI { try await $0.get(overview.path) }
-    return overview.summary(of: list ?? .null).json
+    let summaries: [JSONValue] = try await clients.withAnyAPI {
+      try await $0.list(overview.path, limit: overview.limit, overview.summary)
+    }
+    return JSONValue.array(summaries).json
   }
 
   /// Returns the spec without its comments, and without the user's files and commands.

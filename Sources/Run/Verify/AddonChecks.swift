@@ -26,31 +26,26 @@ struct AddonChecks: Sendable {
     try await Check.run("metrics", "CPU and memory of each node", retries: retries) {
       guard !ready.isEmpty else { throw CheckFailure.noPods }
       for host in cluster.hosts(with: .controlPlane) {
-        let reply = try await pods.clients.withAPI(of: host.name) {
-          try await $0.client.send("GET", "/apis/metrics.k8s.io/v1beta1/nodes")
+        try await pods.clients.withAPI(of: host.name) {
+          try await Self.checkMetrics(of: ready, $0, server: host.name)
         }
-        try Self.check(status: reply.status, reply.body, ready: ready, server: host.name)
       }
       return "known for \(ready.count) nodes"
     }
   }
 
   /// - Throws: `CheckFailure` if an API server's answer lacks nodes in `ready`.
-  static func check(
-    status: Int,
-    _ body: [UInt8],
-    ready: Set<String>,
-    server: String
-  ) throws {
-    let answer = JSONValue.parse(body)
-    guard status == 200 else {
-      let message = answer?["message"]?.string.map { ": \(TerminalText.escape($0))" } ?? ""
-      throw CheckFailure(
-        "the API server on \(server) answers HTTP \(status)\(message)",
-        isTransient: true
-      )
+  static func checkMetrics(of ready: Set<String>, _ api: KubernetesAPI, server: String) async throws
+  {
+    let nodes: [JSONValue]
+    do {
+      nodes = try await api.list("/apis/metrics.k8s.io/v1beta1/nodes")
+    } catch let failure as Failure where failure.status != nil {
+      let answer: String = TerminalText.escape(failure.why ?? failure.what)
+      throw CheckFailure("the API server on \(server) answers \(answer)", isTransient: true)
     }
-    let measured = (answer?["items"]?.array ?? [])
+    let measured =
+      nodes
       .filter { $0["usage"]?["cpu"]?.string != nil && $0["usage"]?["memory"]?.string != nil }
       .compactMap { $0["metadata"]?["name"]?.string }
     let missing = ready.subtracting(measured).sorted()

@@ -57,8 +57,7 @@ package enum NodeContainers {
   ///
   /// - Throws: `Failure` if the API does not answer.
   package static func of(_ node: String, _ api: KubernetesAPI) async throws -> [NodeContainer] {
-    let pods = try await api.get("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)")
-    return (pods?["items"]?.array ?? [])
+    try await api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)")
       .sorted { key(of: $0) < key(of: $1) }.flatMap(NodeContainer.all)
   }
 

@@ -190,11 +190,11 @@ struct TestPods: Sendable {
   /// Returns the messages of a pod's events, the latest last.
   private func events(of name: String) async throws -> [String] {
     let events = try await clients.withAnyAPI {
-      try await $0.get(
+      try await $0.list(
         "/api/v1/namespaces/\(namespace)/events?fieldSelector=involvedObject.name%3D\(name)"
       )
     }
-    return (events?["items"]?.array ?? []).compactMap { $0["message"]?.string }
+    return events.compactMap { $0["message"]?.string }
   }
 
   /// Returns why a pod does not run: its container's state, and its latest event.

@@ -56,6 +56,25 @@ import Values
     }
   }
 
+  @Test func aSlowListContinuesWithTheTokenOfTheRefusal() async throws {
+    let api = KubernetesAPI(
+      client: SecureClient(base: "") { _, path, _ in
+        let (status, items, token, version): (Int, JSONValue, JSONValue, JSONValue) =
+          switch path.split(separator: "=").last {
+          case "old": (410, [], "new", "")
+          case "new": (200, [2], "", "9")
+          default: (200, [1], "old", "5")
+          }
+        let metadata: JSONValue = ["continue": token, "resourceVersion": version]
+        let answer: JSONValue = ["items": items, "metadata": metadata]
+        return .init(status: status, body: answer.encoded)
+      }
+    )
+    #expect(try await api.list("/api/v1/pods") == [1, 2])
+    #expect(try await api.list("/api/v1/pods", limit: 1) { $0 } == [1])
+    #expect(try await api.version(ofList: "/api/v1/pods") == "5")
+  }
+
   /// Refuses to answer with more than 500 nodes; the first continuations expire.
   private static func script(count: Int, expiring: Int, unavailable: Int = 0) -> String {
     """

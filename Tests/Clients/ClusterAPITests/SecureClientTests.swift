@@ -92,7 +92,7 @@ import Values
         let failure = try await #require(throws: Failure.self) {
           try await client.send("GET", path, limit: 1024)
         }
-        #expect(failure.kind == .unreachable)
+        #expect(failure.kind == .step && failure.why == "the response has more than 1024 bytes")
       }
     }
   }

@@ -42,7 +42,7 @@ struct OwnershipTests {
   private func removal(of live: JSONValue) -> ObjectRemoval? {
     let scope = ComparisonScope(wanted: [:], pruning: .now(except: []), method: .serverSide)
     return ObjectRemoval.all(
-      in: ["items": [live]],
+      in: [live],
       of: GroupKind("ConfigMap"),
       Self.resource,
       scope
@@ -97,7 +97,7 @@ struct OwnershipTests {
       method: .serverSide
     )
     var orphans = Orphans()
-    let list: JSONValue = ["items": [Self.live(owns: "object").merging(ports)]]
+    let list: [JSONValue] = [Self.live(owns: "object").merging(ports)]
     orphans.removals = ObjectRemoval.all(in: list, of: GroupKind("Service"), Self.resource, scope)
     let refusal = ApplyResult.Rejection(status: 422, message: "no", field: field)
     let refused = scope.dryRun(of: successor, Self.resource, isSupported: true).outcome(
@@ -123,7 +123,7 @@ struct OwnershipTests {
     let successor = APIObject(previous.merging(["metadata": ["name": "b"]]), reason: "")
     let scope = ComparisonScope(wanted: [:], pruning: .now(except: []), method: .serverSide)
     var orphans = Orphans()
-    let list: JSONValue = ["items": [previous]]
+    let list: [JSONValue] = [previous]
     orphans.removals = ObjectRemoval.all(in: list, of: GroupKind("Pod"), Self.resource, scope)
     #expect(
       orphans.claimPaths.map(\.path) == ["/api/v1/namespaces/shop/persistentvolumeclaims/data"]

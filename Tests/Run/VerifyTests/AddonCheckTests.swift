@@ -1,13 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterAPI
 import Testing
 
 @testable import Verify
 
 @Suite struct AddonCheckTests {
-  private func reason(status: Int, _ body: String) -> String? {
+  private func reason(status: Int, _ body: String) async -> String? {
+    let client = SecureClient(base: "") { _, _, _ in .init(status: status, body: Array(body.utf8)) }
     do {
-      try AddonChecks.check(status: status, Array(body.utf8), ready: ["a", "b"], server: "m")
+      try await AddonChecks.checkMetrics(
+        of: ["a", "b"],
+        KubernetesAPI(client: client),
+        server: "m"
+      )
       return nil
     } catch {
       return (error as? CheckFailure)?.reason
@@ -18,19 +24,19 @@ import Testing
     #"{"metadata": {"name": "\#(name)"}, "usage": {"cpu": "1n", "memory": "1Ki"}}"#
   }
 
-  @Test func requiresMetricsOfEveryReadyNode() {
-    #expect(reason(status: 200, #"{"items": [\#(item("b")), \#(item("a"))]}"#) == nil)
-    #expect(reason(status: 200, #"{"items": [\#(item("b"))]}"#) == "missing for a")
+  @Test func requiresMetricsOfEveryReadyNode() async {
+    #expect(await reason(status: 200, #"{"items": [\#(item("b")), \#(item("a"))]}"#) == nil)
+    #expect(await reason(status: 200, #"{"items": [\#(item("b"))]}"#) == "missing for a")
     let bare = #"{"metadata": {"name": "a"}}"#
-    #expect(reason(status: 200, #"{"items": [\#(item("b")), \#(bare)]}"#) == "missing for a")
-    #expect(reason(status: 200, "x") == "missing for a, b")
+    #expect(await reason(status: 200, #"{"items": [\#(item("b")), \#(bare)]}"#) == "missing for a")
+    #expect(await reason(status: 200, "x") == "the API server on m answers HTTP 200: x")
   }
 
-  @Test func reportsTheServersError() {
+  @Test func reportsTheServersError() async {
     #expect(
-      reason(status: 503, #"{"message": "the server is currently unable"}"#)
+      await reason(status: 503, #"{"message": "the server is currently unable"}"#)
         == "the API server on m answers HTTP 503: the server is currently unable"
     )
-    #expect(reason(status: 404, "404 page not found") == "the API server on m answers HTTP 404")
+    #expect(await reason(status: 404, "404 page not found") == "missing for a, b")
   }
 }

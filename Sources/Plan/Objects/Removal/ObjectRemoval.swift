@@ -26,7 +26,7 @@ package struct ObjectRemoval: Sendable {
 extension ObjectRemoval {
   /// Returns the ApplySet members that the spec no longer needs, from a list of one kind.
   package static func all(
-    in list: JSONValue?,
+    in list: [JSONValue],
     of kind: GroupKind,
     _ resource: APIResources.Entry,
     _ scope: ComparisonScope
@@ -38,7 +38,7 @@ extension ObjectRemoval {
       grouping: (scope.all + others).filter { $0.kind == kind.kind },
       by: \.name
     )
-    return (list?["items"]?.array ?? []).compactMap { item -> Self? in
+    return list.compactMap { item -> Self? in
       let live = APIObject(item: item, apiVersion: resource.apiVersion, kind: kind.kind)
       let isWanted = wanted[live.name]?.contains {
         live.namespace == nil || $0.namespace ?? "default" == live.namespace

@@ -45,8 +45,8 @@ struct ControlPlaneActivityReader: Sendable {
   /// Returns the Deployments, among the first 500, that the controller manager has not reconciled
   /// in time.
   func ignoredDeployments(at now: Timestamp) async throws -> [String] {
-    let list: JSONValue? = try await api.get("/apis/apps/v1/deployments?limit=500")
-    let suspects: [JSONValue] = (list?["items"]?.array ?? []).filter { deployment in
+    let list: [JSONValue] = try await api.list("/apis/apps/v1/deployments", limit: 500) { $0 }
+    let suspects: [JSONValue] = list.filter { deployment in
       let metadata: JSONValue? = deployment["metadata"]
       let edits: [JSONValue] = (metadata?["managedFields"]?.array ?? []).compactMap { $0["time"] }
       return deployment.awaitsController
@@ -83,12 +83,7 @@ struct ControlPlaneActivityReader: Sendable {
   }
 
   /// Lists the pods that match a field selector.
-  ///
-  /// `resourceVersion=0` lets the API server answer from its cache instead of reading all pods in
-  /// etcd.
   private func pods(with field: String) async throws -> [JSONValue] {
-    try await api.get("/api/v1/pods?fieldSelector=\(field.percentEncoded)&resourceVersion=0")?[
-      "items"
-    ]?.array ?? []
+    try await api.listCached("/api/v1/pods?fieldSelector=\(field.percentEncoded)")
   }
 }

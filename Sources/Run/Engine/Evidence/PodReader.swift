@@ -34,23 +34,21 @@ struct PodReader: Sendable {
 
   /// Reads the Warning events of kubelets.
   ///
-  /// It sends a single request, because the API server scans all events for each request.
+  /// It makes a single list, because the API server scans all events for each.
   func warnings() async throws -> Warnings {
     let ofApplications: [String] = ["BackOff", "Unhealthy", "FailedScheduling", "FailedCreate"]
     let fields: String = (["type=Warning"] + ofApplications.map { "reason!=\($0)" }).joined(
       separator: ","
     )
-    let list: JSONValue? = try await api.get(
-      "/api/v1/events?limit=2000&fieldSelector=\(fields.percentEncoded)"
-    )
+    let path: String = "/api/v1/events?fieldSelector=\(fields.percentEncoded)"
+    let list: [JSONValue] = try await api.list(path, limit: 2000) { $0 }
     func time(_ event: JSONValue, _ key: String) -> String { event[key]?.string ?? "" }
     func ago(_ seconds: Int64) -> String {
       Timestamp.now().advanced(bySeconds: -seconds).description
     }
     let recent: String = ago(120)
     let settled: String = ago(20)
-    let events: [JSONValue] = (list?["items"]?.array ?? [])
-      .sorted { time($0, "lastTimestamp") > time($1, "lastTimestamp") }
+    let events: [JSONValue] = list.sorted { time($0, "lastTimestamp") > time($1, "lastTimestamp") }
     var found: Warnings = Warnings()
     for event in events where event["involvedObject"]?["kind"] == "Node" {
       // Each kubelet start emits some one-time warnings.

@@ -50,8 +50,7 @@ package struct GroupWatch: Sendable {
 
   /// Watches only the changes of nodes, because a member that has left may keep its Node for days.
   private func seesDeparture(_ api: KubernetesAPI) async throws -> Bool {
-    let list: JSONValue? = try await api.get("/api/v1/nodes?limit=1")
-    guard let version = list?["metadata"]?["resourceVersion"]?.string else { return false }
+    guard let version = try await api.version(ofList: "/api/v1/nodes") else { return false }
     return try await api.watch("/api/v1/nodes?resourceVersion=\(version.percentEncoded)") { node in
       guard let boot = node["metadata"]?["annotations"]?[MemberScripts.notice] else {
         return false

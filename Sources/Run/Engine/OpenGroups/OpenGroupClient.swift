@@ -37,39 +37,27 @@ package struct OpenGroupClient: Sendable {
     -> [AnnouncementObject]
   {
     let collection: String = "/api/v1/namespaces/\(JoinAccess.namespace(of: group.name))/configmaps"
-    // Use small pages, because each ConfigMap can be up to 1 MiB. A quota limits their number.
-    let query: String = "?limit=8&fieldSelector=metadata.name%21%3Dkube-root-ca.crt"
-    var found: [AnnouncementObject] = []
-    var rest: String = ""
-    repeat {
-      let page: JSONValue? = try await api.get(
-        collection + query + (rest.isEmpty ? "" : "&continue=\(rest.percentEncoded)")
-      )
-      for item in page?["items"]?.array ?? [] {
-        let name: String = item["metadata"]?["name"]?.string ?? ""
-        let content: Result<JoinAnnouncement, Failure>
-        do throws(Failure) {
-          guard !AnnouncementLimits.isOversized(item) else {
-            throw Failure(.invalidInput, "the announcement is malformed: it is too large")
-          }
-          content = .success(try JoinAnnouncement(item["data"], in: group))
-        } catch {
-          content = .failure(error)
+    return try await api.list("\(collection)?fieldSelector=metadata.name%21%3Dkube-root-ca.crt") {
+      (item: JSONValue) -> AnnouncementObject in
+      let name: String = item["metadata"]?["name"]?.string ?? ""
+      let content: Result<JoinAnnouncement, Failure>
+      do throws(Failure) {
+        guard !AnnouncementLimits.isOversized(item) else {
+          throw Failure(.invalidInput, "the announcement is malformed: it is too large")
         }
-        found.append(
-          AnnouncementObject(
-            title: (try? content.get())?.title ?? Excerpt.quoted(name),
-            content: content,
-            path: "\(collection)/\(name.percentEncoded)",
-            created: item["metadata"]?["creationTimestamp"]?.string ?? "",
-            hasFinalizers: item["metadata"]?["finalizers"] != nil,
-            keepsPlace: AnnouncementLimits.keepsPlace(item, at: .now())
-          )
-        )
+        content = .success(try JoinAnnouncement(item["data"], in: group))
+      } catch {
+        content = .failure(error)
       }
-      rest = page?["metadata"]?["continue"]?.string ?? ""
-    } while !rest.isEmpty
-    return found
+      return AnnouncementObject(
+        title: (try? content.get())?.title ?? Excerpt.quoted(name),
+        content: content,
+        path: "\(collection)/\(name.percentEncoded)",
+        created: item["metadata"]?["creationTimestamp"]?.string ?? "",
+        hasFinalizers: item["metadata"]?["finalizers"] != nil,
+        keepsPlace: AnnouncementLimits.keepsPlace(item, at: .now())
+      )
+    }
   }
 
   /// Deletes the announcements, as far as the `AnnouncementLimits` allow now.

@@ -21,7 +21,7 @@ struct SecretsRewrite: Sendable {
     await session.events(.phase("encrypt all secrets again"))
     let clients = try await session.stateReader.recordedControlPlane().clients
     let secrets = try await clients.withAnyAPI { api in
-      let secrets = try await api.list("/api/v1/secrets") { secret in
+      let secrets = try await api.listMetadata("/api/v1/secrets") { secret in
         (secret["metadata"]?["namespace"]?.string ?? "", secret["metadata"]?["name"]?.string ?? "")
       }
       for (namespace, name) in secrets {

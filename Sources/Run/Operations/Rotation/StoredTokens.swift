@@ -36,7 +36,9 @@ struct StoredTokens: Sendable {
     var poll = Poll(until: "all secrets have new tokens", timeout: timeout, session.events)
     while true {
       let secrets = try await clients.withAnyAPI { api in
-        try await api.list("/api/v1/secrets") { StoredToken($0, mark: Self.mark) }
+        try await api.list(
+          "/api/v1/secrets?fieldSelector=type%3Dkubernetes.io%2Fservice-account-token"
+        ) { StoredToken($0, mark: Self.mark) }
       }.compactMap(\.self)
       if before == nil { await warn(of: secrets.filter(\.isImmutable)) }
       let old = secrets.filter { !$0.isImmutable && ($0.key != key || !$0.hasToken) }

@@ -153,7 +153,7 @@ struct ComparisonReader: Sendable {
       // A kind that the cluster no longer serves has no objects either.
       guard let resource = resources[kind] else { return ([], nil) }
       do {
-        let list = try await api.get(resource.everywhere + selector)
+        let list = try await api.list(resource.everywhere + selector)
         return (ObjectRemoval.all(in: list, of: kind, resource, scope), nil)
       } catch let failure as Failure {
         guard let unreadable = UnreadableKind(kind, listFailure: failure) else { throw failure }
@@ -189,7 +189,7 @@ struct ComparisonReader: Sendable {
       return nil
     }
     let selector = "labelSelector=owner%3Dhelm%2Cname%3D\(names.2)"
-    let times = try await api.list("/api/v1/namespaces/\(names.1)/secrets?\(selector)") {
+    let times = try await api.listMetadata("/api/v1/namespaces/\(names.1)/secrets?\(selector)") {
       $0["metadata"]?["creationTimestamp"]?.string ?? ""
     }
     return times.max()

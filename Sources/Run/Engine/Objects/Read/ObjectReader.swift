@@ -237,7 +237,7 @@ package struct ObjectReader: Sendable {
 
   func findsForeignDNS(_ api: KubernetesAPI?) async throws -> Bool {
     guard let api, spec.keepsForeignDNS else { return false }
-    return spec.hasForeignDNS(in: try await api.get("/api/v1/namespaces/kube-system/services"))
+    return spec.hasForeignDNS(in: try await api.list("/api/v1/namespaces/kube-system/services"))
   }
 
   private func manifestsAndPresets() throws -> [APIObject]? {

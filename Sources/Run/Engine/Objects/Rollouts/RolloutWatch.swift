@@ -145,10 +145,10 @@ extension KubernetesAPI {
       isWanted = { $0["type"]?.string == "Warning" && $0["reason"]?.string != "FailedScheduling" }
     default: return nil
     }
-    let events = try await get(
+    let events = try await list(
       "/api/v1/namespaces/\(problem.namespace)/events?fieldSelector=involvedObject.name%3D\(problem.pod)"
     )
-    return (events?["items"]?.array ?? []).last(where: isWanted)?["message"]?.string
+    return events.last(where: isWanted)?["message"]?.string
   }
 
   /// Returns the last lines of the container's log; after a crash, those of the crashed container.

@@ -75,8 +75,7 @@ struct Rollouts: Sendable {
   private mutating func addNetwork(_ api: KubernetesAPI) async throws {
     // A few nodes are enough; reading all nodes of a large cluster at each poll would cost too
     // much.
-    let items = try await api.get("/api/v1/nodes?limit=20")?["items"]?.array ?? []
-    let nodes = items.map { NodeStatus($0) }
+    let nodes: [NodeStatus] = try await api.list("/api/v1/nodes", limit: 20) { NodeStatus($0) }
     guard !nodes.contains(where: \.ready), let node = nodes.first(where: \.lacksNetwork) else {
       return
     }
