@@ -179,8 +179,10 @@ package struct ResetOperation: Sendable {
       try session.state.update { $0.recovery = nil }
     // These end with the records of etcd and of the hosts.
     case .restore, .stop: break
-    // The next cluster gets the same keys, so their replacement is still due.
-    case .rotation, .revocation: break
+    // The next cluster gets the same keys, so their replacement is still due, unless only the hosts
+    // had the old key.
+    case .rotation: try session.state.update { $0.setEndingRotations { _ in [] } }
+    case .revocation: break
     }
   }
 }

@@ -6,6 +6,27 @@ package import PKI
 package enum RotatedKey: Sendable, Hashable {
   case authority(AuthorityName)
   case secrets, tokens
+
+  package var authority: AuthorityName? {
+    if case .authority(let name) = self { name } else { nil }
+  }
+}
+
+/// The names are a part of `state.json`.
+extension RotatedKey: RawRepresentable, Codable {
+  package var rawValue: String {
+    switch self {
+    case .authority(let name): "\(name.rawValue)-ca"
+    case .secrets: "secrets"
+    case .tokens: "tokens"
+    }
+  }
+
+  package init?(rawValue: String) {
+    let all: [Self] = AuthorityName.allCases.map(Self.authority) + [.secrets, .tokens]
+    guard let key = all.first(where: { $0.rawValue == rawValue }) else { return nil }
+    self = key
+  }
 }
 
 /// An operation that started but did not finish, according to the state directory.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Components
+package import Findings
 package import Planner
 package import Spec
 package import Values
@@ -83,6 +84,11 @@ package struct StateRecord: Sendable, Equatable, Codable {
   private var formerRestore: RestoreRecord?
   /// nil unless a `state recover` is unfinished.
   package var recovery: RecoveryPhase?
+  /// The keys whose rotation has begun to remove the old key, which hosts may still accept; nil if
+  /// there is none.
+  ///
+  /// Until then, the files of the keys show the progress of a rotation.
+  package private(set) var endingRotations: [RotatedKey]?
   /// nil unless a `revoke` is unfinished.
   package var revocation: RevocationRecord?
   /// The hosts that have left the cluster, by name; nil if there is none.
@@ -146,6 +152,11 @@ package struct StateRecord: Sendable, Equatable, Codable {
 
   package mutating func add(changedWorkers names: some Sequence<String>) {
     changedWorkers = Set(changedWorkers).union(names).sorted()
+  }
+
+  package mutating func setEndingRotations(_ change: ([RotatedKey]) -> [RotatedKey]) {
+    let next: [RotatedKey] = change(endingRotations ?? []).distinct
+    endingRotations = next.isEmpty ? nil : next
   }
 
   package mutating func set(outdatedHosts names: some Collection<String>) {

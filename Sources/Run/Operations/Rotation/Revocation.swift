@@ -95,7 +95,7 @@ struct Revocation: Sendable {
       steps += [.record(next)] + Self.steps(of: stage, &left)
     }
     if !hosts.isEmpty { steps.append(.deleteNodes(hosts)) }
-    return steps + [.withdrawAuthorities, .saveEtcd, .record(nil)]
+    return steps + [.withdrawAuthorities, .recordEnd, .saveEtcd, .record(nil)]
   }
 
   private static func steps(of stage: RevocationRecord.Stage, _ phases: inout [Key: RotationPhase])

@@ -151,15 +151,22 @@ package struct RotationOperation: Sendable {
   private func plan() async throws -> RotationPlan {
     var expired: [AuthorityName] = []
     var begun: [AuthorityName] = []
+    var removed: [RotatedKey] = try session.state.read().endingRotations ?? []
     let phase: RotationPhase
     switch rotation {
     case .authority(let name):
       expired = try store.expiredAuthorities(isReplaced: false)
       begun = try store.expiredAuthorities(isReplaced: true).filter { !expired.contains($0) }
       phase = try store.rotation(of: name)
-    case .secretsKey: phase = try store.encryptionKeyRotation()
-    case .tokenKey: phase = try store.tokenKeyRotation()
-    case .certificates: phase = .none
+      removed = try removed.compactMap(\.authority).filter { try store.rotation(of: $0) == .none }
+        .map(RotatedKey.authority)
+    case .secretsKey:
+      phase = try store.encryptionKeyRotation()
+      removed = removed.filter { $0 == .secrets && phase == .none }
+    case .tokenKey:
+      phase = try store.tokenKeyRotation()
+      removed = removed.filter { $0 == .tokens && phase == .none }
+    case .certificates: (phase, removed) = (.none, [])
     case .revocation(let hosts, let includesOperator):
       let revocation = try await session.revocation(of: hosts, includesOperator: includesOperator)
       return try await observing(RotationPlan(revocation, of: session.cluster), for: .up)
@@ -169,7 +176,8 @@ package struct RotationOperation: Sendable {
       of: session.cluster,
       at: phase,
       expired: expired,
-      begun: begun
+      begun: begun,
+      removed: removed
     )
     guard expired.isEmpty else { return plan }
     return try await observing(plan, for: plan.continues ? .up : .rotate)
@@ -265,6 +273,13 @@ package struct RotationOperation: Sendable {
       )
     case .withdrawAuthorities: try await steps.withdrawPreviousAuthorities()
     case .saveEtcd: try await steps.saveEtcd()
+    case .recordEnding(let keys): try session.state.update { $0.setEndingRotations { $0 + keys } }
+    case .recordEnd:
+      // The kubelet of a worker that has missed the last rollout still trusts the old cluster CA.
+      let missesWorker: Bool = last.skippedHosts.contains { !cluster.kind(of: $0).isDisposable }
+      try session.state.update { record in
+        record.setEndingRotations { $0.filter { missesWorker && $0 == .authority(.cluster) } }
+      }
     case .record(let revocation?):
       try session.state.record(revocation: revocation)
       try await SharedState(session).push()

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Findings
 package import PKI
 package import Planner
 import Spec
@@ -44,6 +45,10 @@ enum RotationStep: Sendable, Equatable {
   case rollOut(RollOut)
   case restartWorkloads(WorkloadRestart.Purpose, isRepair: Bool)
   case withdrawAuthorities, saveEtcd
+  /// Comes before the removal of the old keys, whose files have shown the progress so far.
+  case recordEnding([RotatedKey])
+  /// Comes after the last rollout, which completes all rotations that are ending.
+  case recordEnd
   /// Records the progress of a revocation; nil marks it as finished.
   case record(RevocationRecord?)
   case replaceSharedKey, replaceServiceKey
@@ -99,7 +104,7 @@ enum RotationStep: Sendable, Equatable {
     case .withdrawAuthorities:
       (.replacesCredentials, "remove CAs that are no longer trusted from the API")
     case .saveEtcd: (.listed, "save an etcd snapshot")
-    case .record: (.listed, "")
+    case .record, .recordEnding, .recordEnd: (.listed, "")
     case .replaceSharedKey: (.replacesCredentials, "encrypt the shared state with a new passphrase")
     case .replaceServiceKey: (.replacesCredentials, "discard the SSH key of maintenance.service")
     case .isolateNodes(let hosts):
@@ -139,17 +144,25 @@ package struct RotationPlan: Sendable {
   /// Plans a rotation that has reached `phase`.
   ///
   /// `expired` are the expired CAs, which are replaced first. `begun` are expired CAs whose
-  /// replacement an earlier run has started.
+  /// replacement an earlier run has started. `removed` are the keys whose old version has left the
+  /// state directory, but perhaps not the hosts.
   init(
     _ rotation: Rotation,
     of cluster: ClusterSpec,
-    at phase: RotationPhase,
+    at reached: RotationPhase,
     expired: [AuthorityName] = [],
-    begun: [AuthorityName] = []
+    begun: [AuthorityName] = [],
+    removed: [RotatedKey] = []
   ) {
     self.rotation = rotation
     self.cluster = cluster
-    continues = expired.isEmpty && (phase != .none || !begun.isEmpty)
+    // Secrets are encrypted again, because a restore may have brought back an old key since.
+    let phase: RotationPhase =
+      rotation == .secretsKey && removed.contains(.secrets) ? .signing : reached
+    continues = expired.isEmpty && (phase != .none || !begun.isEmpty || !removed.isEmpty)
+    func distrust(_ names: [AuthorityName]) -> [RotationStep] {
+      [.recordEnding(names.map(RotatedKey.authority)), .distrust(names)]
+    }
     func phases(_ first: [RotationStep], _ second: [RotationStep], _ last: [RotationStep])
       -> [RotationStep]
     {
@@ -166,9 +179,10 @@ package struct RotationPlan: Sendable {
         steps +=
           expired.isEmpty ? [.rollOut(.usual)] : [.replaceExpired(expired), .rollOut(.afterAsking)]
         if dead.contains(.cluster) { steps.append(.restartWorkloads(.newCA, isRepair: true)) }
-        steps += [.distrust(dead), .rollOut(.usual)]
       }
-      guard !dead.contains(name) else { break }
+      let ending: [AuthorityName] = (dead + removed.compactMap(\.authority)).distinct
+      if !ending.isEmpty { steps += distrust(ending) + [.rollOut(.usual)] }
+      guard !ending.contains(name) else { break }
       let all: RotationStep = .rollOut(name == .cluster ? .toAllWorkers : .usual)
       let (nodes, restart): ([RotationStep], [RotationStep]) =
         name == .cluster
@@ -178,14 +192,15 @@ package struct RotationPlan: Sendable {
       steps += phases(
         nodes + [.rollOut(.check), .trust(name)],
         [all] + restart + [.sign(name)],
-        [all, .distrust([name])]
+        [all] + distrust([name])
       )
     case .secretsKey:
       steps = phases(
         [.addSecretsKey],
         [.rollOut(.usual), .useSecretsKey],
-        [.rollOut(.usual), .rewriteSecrets, .removeSecretsKey]
+        [.rollOut(.usual), .rewriteSecrets, .recordEnding([.secrets]), .removeSecretsKey]
       )
+    case .tokenKey where removed.contains(.tokens): steps = [.rollOut(.usual)]
     case .tokenKey:
       if phase != .none { steps = [.rollOut(.usual), .requireLastingEndpoint] }
       steps += phases(
@@ -193,7 +208,7 @@ package struct RotationPlan: Sendable {
         [.rollOut(.usual), .useTokenKey],
         [
           .rollOut(.usual), .renewStoredTokens, .restartWorkloads(.newTokens, isRepair: false),
-          .removeTokenKey,
+          .recordEnding([.tokens]), .removeTokenKey,
         ]
       )
     case .certificates(let leaves):
@@ -201,7 +216,7 @@ package struct RotationPlan: Sendable {
       return
     case .revocation: break
     }
-    self.steps = steps + [.withdrawAuthorities, .saveEtcd]
+    self.steps = steps + [.withdrawAuthorities, .recordEnd, .saveEtcd]
   }
 
   var restartsWorkloads: Bool { steps.contains { $0.effect.impact == .restartsWorkloads } }

@@ -28,7 +28,9 @@ extension ClusterSession {
     }
     if let phase = record.recovery { found.append(.recovery(hasAccess: phase != .lockedOut)) }
     if let revocation = record.revocation { found.append(.revocation(command: revocation.command)) }
-    if state.hasAuthorities { found += try rotations().map(UnfinishedOperation.rotation) }
+    if state.hasAuthorities {
+      found += try rotations(ending: record.endingRotations ?? []).map(UnfinishedOperation.rotation)
+    }
     if let run = record.unfinishedRun { found.append(.up(upgradingTo: run.upgrade?.description)) }
     if record.isTakingOver { found.append(.takeover) }
     switch record.patching?.phase {
@@ -57,15 +59,15 @@ extension ClusterSession {
     return (hosts ?? []) + ((try? await comparison.recordedWorkloads()) ?? [])
   }
 
-  private func rotations() throws -> [RotatedKey] {
+  private func rotations(ending: [RotatedKey]) throws -> [RotatedKey] {
     let store: any CredentialStore = stateReader.store
     // Report only one CA. A single `rotate-ca` finishes all CAs that had expired, and a second one
     // would begin a new rotation.
     let keys: [RotatedKey?] = [
       try AuthorityName.allCases.first { try store.rotation(of: $0) != .none }
-        .map(RotatedKey.authority),
-      try store.encryptionKeyRotation() == .none ? nil : .secrets,
-      try store.tokenKeyRotation() == .none ? nil : .tokens,
+        .map(RotatedKey.authority) ?? ending.first { $0.authority != nil },
+      try store.encryptionKeyRotation() != .none || ending.contains(.secrets) ? .secrets : nil,
+      try store.tokenKeyRotation() != .none || ending.contains(.tokens) ? .tokens : nil,
     ]
     return keys.compactMap(\.self)
   }
