@@ -21,6 +21,8 @@ package struct ClusterSession: Sendable {
   var freshness: Freshness = .current
   let source: SessionSource
   private let basis: SessionSource.Basis
+  /// The text of the spec that was applied last when this session began.
+  let agreedSpec: String?
 
   /// The text that `cluster` was read from, with the hosts of `hostsFrom`; nil in simulations.
   package var specText: String? { source.text }
@@ -120,6 +122,7 @@ package struct ClusterSession: Sendable {
     reader.previous = source.fleet(of: try state.previousLogins(of: cluster))
     self.source = source
     self.basis = basis
+    agreedSpec = try state.read().agreedSpec
     newHostKeys = keys.trusted
     _cluster = Boxed(wrappedValue: cluster)
     _state = Boxed(wrappedValue: state)
@@ -129,9 +132,11 @@ package struct ClusterSession: Sendable {
   }
 
   /// Returns a session with the newest state, and with the members that its record has now.
-  package func current() async throws -> Self {
+  ///
+  /// `isLocked` says that the caller holds the lock of the state directory.
+  package func current(isLocked: Bool = false) async throws -> Self {
     let newest: (state: StateDirectory, freshness: Freshness) =
-      Self.holdsLocks ? (state, freshness) : try await StateFetch(self).refresh()
+      Self.holdsLocks ? (state, freshness) : try await StateFetch(self).refresh(isLocked: isLocked)
     var session: Self = try await reading(newest.state)
     session.freshness = newest.freshness
     return session

@@ -63,6 +63,16 @@ package struct SigningOperation: Sendable {
         }
       )
     }
+    return try await Self(session.current()).answer(valid, invalid)
+  }
+
+  /// Reads the CA again, because a rotation may have replaced it while the user was asked.
+  private func answer(
+    _ valid: [(request: SigningRequest, content: SigningRequest.Content)],
+    _ invalid: [(request: SigningRequest, reason: String)]
+  ) async throws -> [String] {
+    let signer: ClusterSigner = try await session.clusterSigner()
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
     let failures = try await clients.withAnyAPI { api in
       var failures: [Failure] = []
       for (request, content) in valid {

@@ -134,6 +134,31 @@ import Values
     }
   }
 
+  @Test func `a reset ends a rotation whose old key was only on the hosts`() async throws {
+    try await with(during: .up) { session in
+      try session.state.update { $0.setEndingRotations { _ in [.authority(.etcd), .tokens] } }
+      #expect(
+        try session.unfinishedOperations()
+          == [.rotation(.authority(.etcd)), .rotation(.tokens), .up(upgradingTo: nil)]
+      )
+      try ResetOperation(session, hosts: []) { _ in true }.forget(["a"], and: [], reach: .member)
+      #expect(try session.unfinishedOperations().isEmpty)
+    }
+  }
+
+  @Test(arguments: [OperationKind.reboot, .defragment, .renew])
+  func `a spec that was applied during the wait for the lock stops its followers`(
+    operation: OperationKind
+  ) async throws {
+    try await with(during: .up) { session in
+      try session.state.update { $0.agreedSpec = "another" }
+      let failure = await #expect(throws: Failure.self) {
+        try await session.exclusively(operation) { _ in }
+      }
+      #expect(failure?.kind == .locked)
+    }
+  }
+
   @Test(arguments: [Work.stoppedRestore, .lockedOut])
   func `plan refuses what up refuses`(work: Work) async throws {
     try await with(during: work) { session in

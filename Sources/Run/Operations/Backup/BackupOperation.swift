@@ -27,44 +27,73 @@ package struct BackupOperation: Sendable {
     guard session.cluster.manages(.servers) else {
       throw Failure(.invalidInput, "Amazon EKS stores and backs up the data of this cluster")
     }
-    // With outdated keys, the backup could not decrypt its own Secrets.
-    try session.requireCurrent()
-    let servers = try await session.stateReader.probe.each(
-      session.cluster.hosts(with: .controlPlane).map(\.name)
-    )
-    try await session.stateReader.observer(for: .backUp).checkKeys(
-      with: servers.compactMapValues { try? $0.get().facts }
-    )
+    // Fail before the user types a passphrase; `withSnapshot` makes the check that counts.
+    try await requireKeys(of: controlPlanes())
     let passphrase: Sensitive = try ask()
-    try await session.withDirectory(for: "backup", onlyReads: true) {
-      try await Self($0, spec: spec).save(to: path, passphrase: passphrase)
+    try await SecretDirectory.with(besideSpec: spec) { directory in
+      try await withSnapshot(in: directory) {
+        try await Self($0, spec: spec).pack(directory, to: path, passphrase: passphrase)
+      }
     }
   }
 
-  private func save(to path: String, passphrase: Sensitive) async throws {
+  /// Writes an etcd snapshot into `directory`, and gives `save` a session whose keys decrypt it.
+  ///
+  /// Another operator may replace keys at any moment. Runs share a key before any API server uses
+  /// it, and keep retired keys, so the state from after the snapshot has all keys that it needs.
+  package func withSnapshot(in directory: String, _ save: (ClusterSession) async throws -> Void)
+    async throws
+  {
+    try await session.withDirectory(for: "backup", onlyReads: true) { locked in
+      try locked.requireCurrent()
+      let before: Self = Self(locked, spec: spec)
+      try await before.saveDatabase(to: "\(directory)/\(ClusterBackup.database)")
+      let servers: [String: HostFacts] = try await before.controlPlanes()
+      let after: ClusterSession = try await locked.current(isLocked: true)
+      try await Self(after, spec: spec).requireKeys(of: servers)
+      try await save(after)
+    }
+  }
+
+  /// Returns the facts of the control planes that answer.
+  private func controlPlanes() async throws -> [String: HostFacts] {
+    try await session.stateReader.probe.each(session.cluster.hosts(with: .controlPlane).map(\.name))
+      .compactMapValues { try? $0.get().facts }
+  }
+
+  /// Checks that the state has the keys of these control planes; a copy of it may be outdated.
+  private func requireKeys(of servers: [String: HostFacts]) async throws {
     try session.requireCurrent()
+    guard try !servers.isEmpty || session.state.shared() == nil else {
+      throw Failure(
+        .unreachable,
+        "no control plane answers, so the backup might lack the keys of its own Secrets",
+        why: "another operator may have replaced them",
+        remedy: "bring a control plane back; until then, `kubewright etcd snapshot` saves the data"
+      )
+    }
+    try await session.stateReader.observer(for: .backUp).checkKeys(with: servers)
+  }
+
+  private func pack(_ directory: String, to path: String, passphrase: Sensitive) async throws {
     let applied: String? = try session.state.read().runningSpec()?.text
     let text: String = applied ?? session.specText ?? session.cluster.text
     let kept = SavedFiles(in: session.state.path, besideSpec: spec)
-    try await SecretDirectory.with(besideSpec: spec) { directory in
-      try AtomicFile.write(
-        Array(text.utf8),
-        to: "\(directory)/\(ClusterBackup.spec)",
-        isSynced: false
-      )
-      for warning in try SavedFiles(in: directory, besideSpec: spec).save(preferring: kept) {
-        await session.events(.note(warning))
-      }
-      try await saveDatabase(to: "\(directory)/\(ClusterBackup.database)")
-      await session.events(.phase("encrypt"))
-      try await ClusterBackup(path).pack(directory, session.state, passphrase: passphrase)
+    try AtomicFile.write(
+      Array(text.utf8),
+      to: "\(directory)/\(ClusterBackup.spec)",
+      isSynced: false
+    )
+    for warning in try SavedFiles(in: directory, besideSpec: spec).save(preferring: kept) {
+      await session.events(.note(warning))
     }
+    await session.events(.phase("encrypt"))
+    try await ClusterBackup(path).pack(directory, session.state, passphrase: passphrase)
     // The state directory may be read-only.
     try? session.state.markBackup()
   }
 
-  /// Writes an etcd snapshot to `path`.
-  package func saveDatabase(to path: String) async throws {
+  private func saveDatabase(to path: String) async throws {
     await session.events(.phase("save etcd"))
     let clients = try await session.stateReader.recordedControlPlane().clients
     let members = session.cluster.hosts(with: .etcd).map(\.name)

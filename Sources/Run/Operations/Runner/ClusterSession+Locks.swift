@@ -76,6 +76,7 @@ extension ClusterSession {
     func begin() async throws -> Result {
       var session: Self = try await own.reading(source.state)
       session.freshness = try servers == nil && own.state.shared() != nil ? .unconfirmed : .current
+      if operation.followsAppliedSpec { try requireSameSpec(as: session) }
       return try await admit(session)
     }
     let outcome: Swift.Result<Result, any Error>
@@ -93,7 +94,17 @@ extension ClusterSession {
     return try outcome.get()
   }
 
-  /// Runs `body`, which changes no host, with the state directory locked.
+  /// Checks that no other run has applied a spec while this session waited for the locks.
+  private func requireSameSpec(as locked: ClusterSession) throws {
+    guard ![agreedSpec, specText].contains(try locked.state.read().agreedSpec) else { return }
+    throw Failure(
+      .locked,
+      "another spec was applied in the meantime",
+      remedy: Remedy("\(.runAgain)")
+    )
+  }
+
+  /// Runs `body`, which changes no host, with the state directory locked, and with the newest state.
   ///
   /// If `body` only reads the directory, the directory may be read-only.
   /// - Throws: `Failure` (`locked`) if another run keeps the lock; the errors of `body`.
@@ -104,19 +115,14 @@ extension ClusterSession {
   ) async throws -> Result {
     let isReadOnly: Bool = onlyReads && state.isReadOnly
     // Without a lock file no writer is active, because every writer creates that file first.
-    if isReadOnly, access(state.path + "/lock", F_OK) != 0 { return try await body(self) }
+    if isReadOnly, access(state.path + "/lock", F_OK) != 0 { return try await body(current()) }
     let lock: FileLock = try await waiting { _ in
       try source.state.lock(for: Self.holder(command), isReadOnly: isReadOnly)
     }
     defer { withExtendedLifetime(lock) {} }
-    // The run that had the lock may have changed the state.
-    let own: Self = try await reading(source.state)
-    guard state.isView else { return try await body(own) }
-    let newest: (state: StateDirectory, freshness: Freshness) =
-      try await StateFetch(own).refresh(isLocked: true)
-    var session: Self = try await own.reading(newest.state)
-    session.freshness = newest.freshness
-    return try await body(session)
+    // Other runs may have changed the state, here or on the servers, while this one waited for the
+    // lock or for its user.
+    return try await body(reading(source.state).current(isLocked: true))
   }
 
   /// Repeats `attempt` while another run has a lock, and says who that is.

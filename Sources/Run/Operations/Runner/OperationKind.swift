@@ -50,6 +50,9 @@ package enum OperationKind: Sendable, Hashable {
     }
   }
 
+  /// Whether it works from the spec that was applied last, which its command reads before the lock.
+  var followsAppliedSpec: Bool { [.renew, .reboot, .defragment].contains(self) }
+
   /// The operation to which a run with this intent belongs.
   init(_ intent: Intent) {
     self =
