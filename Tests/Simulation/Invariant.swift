@@ -45,8 +45,11 @@ package enum Invariant: String, Sendable, CaseIterable {
   // After a cut, by the table of admissions.
   case tableRefuses = "a command that unfinished work refuses fails, and changes nothing"
   case tableContinues = "the command that continues unfinished work finishes it"
+  case purposeOrUnfinished =
+    "a replacement of keys is unfinished for `status`, or no service accepts an old key"
 
   // After a run that succeeds.
+  case backupsReadable = "a backup has the keys of all its secrets"
   case oneEtcd = "the members are one cluster"
   case savedWritesReturn = "etcd has the writes that were saved or restored"
   case rebootsOnce = "`reboot` reboots each host once, however it is interrupted"

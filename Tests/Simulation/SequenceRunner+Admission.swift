@@ -19,7 +19,11 @@ extension SequenceRunner {
   /// Runs each command that the table refuses, or that continues `work`, in a copy of this play.
   ///
   /// `operation` is the step that was cut off. Returns the table's answer for each of these commands.
-  mutating func followTable(during work: [UnfinishedOperation], of operation: Step) async
+  mutating func followTable(
+    during work: [UnfinishedOperation],
+    of operation: Step,
+    for purpose: Purpose?
+  ) async
     -> [OperationKind.Admission]
   {
     var answers: [OperationKind.Admission] = []
@@ -38,6 +42,7 @@ extension SequenceRunner {
         }
         await play.take(.run(command, killedAfter: nil))
         await play.expectEnd(ofWorkFor: kind)
+        await play.check(purpose)
       }
       result.violations += await play.result.violations + play.world.violations
     }

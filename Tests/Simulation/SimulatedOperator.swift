@@ -5,6 +5,7 @@ import Catalog
 import Charts
 import Components
 import Engine
+import Findings
 import Operations
 import PKI
 import Planner
@@ -122,8 +123,13 @@ struct SimulatedOperator {
   func backUp(_ session: ClusterSession) async throws {
     try? FileManager.default.removeItem(atPath: newBackup)
     try FileManager.default.createDirectory(atPath: newBackup, withIntermediateDirectories: true)
-    try session.state.export(into: newBackup)
-    try await BackupOperation(session, spec: "").saveDatabase(to: "\(newBackup)/etcd.db")
+    try await BackupOperation(session, spec: "").withSnapshot(in: newBackup) {
+      try $0.state.export(into: newBackup)
+    }
+    let pki: String = StateDirectory(unpackedIn: newBackup).pki
+    let saved: SimulatedCredentials.State =
+      credentials.keyring?.read(in: pki) ?? credentials.present
+    await world.checkBackup("\(newBackup)/etcd.db", keys: saved.keys + saved.retiredKeys)
   }
 
   private func restore(_ command: Command, _ session: ClusterSession) throws -> RestoreOperation {
@@ -242,6 +248,9 @@ struct SimulatedOperator {
       events: { event in
         if Self.isShown, case .follows(let plan) = event { print(PlanText.render(plan, .brief)) }
         if Self.isShown, case .note(let text) = event { print(text) }
+        if case .phase = event, let interlude = Self.interlude {
+          await Self.$interlude.withValue(nil) { await interlude.run() }
+        }
         guard case .note(let text) = event else { return }
         await world.log(credentials.keyring == nil ? text : "\(name): \(text)")
         _ = await world.checkRequestForPull(in: text, to: self)
@@ -254,6 +263,13 @@ struct SimulatedOperator {
 
   /// For people who look into a sequence.
   @TaskLocal static var isShown = false
+
+  struct Interlude: Sendable {
+    let run: @Sendable () async -> Void
+  }
+
+  /// What somebody else does whenever the command begins a phase.
+  @TaskLocal static var interlude: Interlude?
 
   struct PlanReader: Sendable {
     let read: @Sendable (ClusterPlan) -> Void
@@ -345,8 +361,15 @@ struct SimulatedOperator {
   var interrupted: Command? {
     if credentials.encryptionKeyRotation() != .none { return .replaceSecretsKey }
     if credentials.tokenKeyRotation() != .none { return .replaceTokenKey }
-    return AuthorityName.allCases.first { credentials.rotation(of: $0) != .none }
-      .map(Command.replaceAuthority)
+    let begun: AuthorityName? = AuthorityName.allCases.first {
+      credentials.rotation(of: $0) != .none
+    }
+    return switch begun.map(RotatedKey.authority) ?? (try? state.read())?.endingRotations?.first {
+    case .authority(let name): .replaceAuthority(name)
+    case .secrets: .replaceSecretsKey
+    case .tokens: .replaceTokenKey
+    case nil: nil
+    }
   }
 
   private func fleet(_ hosts: [HostSpec]) -> Fleet {

@@ -29,7 +29,7 @@ extension Simulation {
   ///
   /// The steps in `after` follow the cut. It stops at the first sequence that breaks an invariant.
   /// With `followsTable`, each new list of unfinished work also meets the commands that the table of
-  /// admissions names for it.
+  /// admissions names for it, and a replacement of keys must be unfinished or achieve its purpose.
   package static func cutEverywhere(
     _ operation: Step,
     following before: [Step],
@@ -50,16 +50,26 @@ extension Simulation {
         (0..<extent.effects).map { Cut.kill(before: $0 + 1) }
         + (0..<extent.hostChanges).map { Cut.power(at: $0 + 1) }
       var outcome = Outcome()
-      var seen: [[UnfinishedOperation]] = []
+      let purpose: Purpose? =
+        followsTable ? await Purpose(of: operation, before: play, after: whole) : nil
+      let lastKeys: [Int] = whole.owner.credentials.present.secrets.map(\.count)
+      // The same work also counts as new once the state directory has dropped the old keys.
+      var seen: [Bool: [[UnfinishedOperation]]] = [:]
       for cut in share.of(cuts) where outcome.findings.isEmpty {
         let steps = [.cutOff(operation, cut)] + after
         var next = await play.copy(in: "\(directory)/cut-\(outcome.count)")
         await next.take(steps[0])
-        if followsTable, case let work = await next.unfinishedWork, !seen.contains(work) {
-          seen.append(work)
+        await next.check(purpose)
+        let hasDropped: Bool =
+          purpose != nil && next.owner.credentials.present.secrets.map(\.count) == lastKeys
+        if followsTable, case let work = await next.unfinishedWork,
+          !seen[hasDropped, default: []].contains(work)
+        {
+          seen[hasDropped, default: []].append(work)
           let answers: [OperationKind.Admission] = await next.followTable(
             during: work,
-            of: operation
+            of: operation,
+            for: purpose
           )
           outcome.followers.refused += answers.count { $0 == .refused }
           outcome.followers.continuing += answers.count { $0 == .continues }

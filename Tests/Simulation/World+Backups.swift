@@ -59,9 +59,21 @@ extension World {
   func upload(_ file: String, to path: String, on name: String) throws {
     if path.hasSuffix(".upload") { return try uploadShared(file, to: path, on: name) }
     try CrashInjector.pass()
+    hosts[name]?.disk.snapshots[path] = Self.snapshot(in: file)
+  }
+
+  private static func snapshot(in file: String) -> Int? {
     let bytes = (try? Data(contentsOf: URL(filePath: file))) ?? Data()
     let words = String(decoding: bytes.dropLast(32), as: UTF8.self).split(separator: " ")
-    hosts[name]?.disk.snapshots[path] = words.last.flatMap { Int($0) }
+    return words.last.flatMap { Int($0) }
+  }
+
+  /// Checks that the `keys` of a backup decrypt the secrets of its snapshot `file`.
+  func checkBackup(_ file: String, keys: [Int]) {
+    guard let number = Self.snapshot(in: file) else { return violate(.backupsReadable, "no data") }
+    let missing: Set<String> =
+      Set(snapshots[number].secrets.values).subtracting(keys.map { "key\($0)" })
+    if !missing.isEmpty { violate(.backupsReadable, "it lacks \(missing.sorted())") }
   }
 
   // MARK: Marks

@@ -35,6 +35,12 @@ extension World {
     }
   }
 
+  /// Writes a secret through the API server of one host, as a user does at any time.
+  func writeSecret(through name: String) {
+    guard let host = hosts[name], let store = store(of: host) else { return }
+    etcds[store].secrets["busy"] = host.services["kube-apiserver"]?.secretKeys.first
+  }
+
   /// Checks that every API server accepts the tokens that any of them signs.
   ///
   /// `readers` are the API servers that worked when the run began.

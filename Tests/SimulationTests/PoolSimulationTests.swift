@@ -220,6 +220,12 @@ import Values
     }
   }
 
+  @Test func aBackupGetsTheKeyThatAnotherOperatorMakesMeanwhile() async {
+    await story(members: 0, sharesState: true) { play in
+      #expect(await play.backUpByIdle(during: .replaceSecretsKey))
+    }
+  }
+
   @Test func aResetFromTheOldestDirectoryReachesEveryMember() async {
     await story(members: 2, sharesState: true) { play in
       #expect(await play.idleLag > 0)

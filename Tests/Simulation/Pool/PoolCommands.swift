@@ -109,14 +109,7 @@ struct PoolCommands {
 
   /// Returns whether the backup is made.
   func backUp() async -> Bool {
-    let isMade: Bool? = await attempt("backup") { session in
-      try await session.withDirectory(for: "backup", onlyReads: true) { current in
-        try current.requireCurrent()
-        try await owner.backUp(current)
-        return true
-      }
-    }
-    return isMade == true
+    await attempt("backup") { try await owner.backUp($0) } != nil
   }
 
   /// Runs `state share`, and returns whether it succeeds.

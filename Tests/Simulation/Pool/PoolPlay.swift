@@ -3,6 +3,7 @@
 import Engine
 import Operations
 import Spec
+import Synchronization
 import Values
 
 /// A sequence in progress, in which the service, operators and machines act at the same time.
@@ -178,6 +179,23 @@ package actor PoolPlay {
 
   /// Returns whether the idle operator's backup succeeds.
   package func backUpByIdle() async -> Bool { await finish(by: idle) { await $0.backUp() } }
+
+  /// Runs the owner's `command` after the idle operator's backup has read the state, and before its
+  /// snapshot; returns whether both succeed.
+  package func backUpByIdle(during command: Command) async -> Bool {
+    await stopService()
+    let outcome: Mutex<SimulatedOperator.Outcome?> = Mutex(nil)
+    let other = SimulatedOperator.Interlude { [commands, world] in
+      let end = await commands.owner.run(command, commands.spec, text: PoolCommands.specText).0
+      outcome.withLock { $0 = end }
+      await world.writeSecret(through: commands.spec.hosts[0].name)
+    }
+    let isMade: Bool = await finish(by: idle) { person in
+      await SimulatedOperator.$interlude.withValue(other) { await person.backUp() }
+    }
+    await startService()
+    return isMade && outcome.withLock { $0 } == .applied
+  }
 
   /// Returns whether `maintain --once` succeeds.
   package func maintainOnce() async -> Bool { await finish { await $0.maintain(once: true) } }
