@@ -25,6 +25,10 @@ package struct PodProblem: Sendable, Equatable {
   package let node: String?
   /// The message of the kubelet or the scheduler.
   package private(set) var message: String
+  /// Whether the kubelet's next attempt must fail too; nil if it has not said why it backs off.
+  private(set) var isFinal: Bool? = false
+  /// Whether the problem is the result of an earlier pull, after which the kubelet backs off.
+  package private(set) var awaitsNextPull: Bool = false
 
   /// Returns nil if the pod runs, or has no known problem.
   package init?(_ pod: JSONValue) {
@@ -42,6 +46,8 @@ package struct PodProblem: Sendable, Equatable {
       case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull",
         "RegistryUnavailable", "ImageInspectError":
         kind = .image(container["image"]?.string ?? "")
+        awaitsNextPull = reason == "ImagePullBackOff"
+        isFinal = Self.isFinal(reason, PullError(message), of: pod)
         message = PullError(message).reason
       case "CrashLoopBackOff":
         let end = container["lastState"]?["terminated"]
@@ -53,10 +59,12 @@ package struct PodProblem: Sendable, Equatable {
           break
         }
         kind = .crash(container: container["name"]?.string ?? "")
+        isFinal = true
         let code = end?["exitCode"]?.integer.map { "exit code \($0)" }
         message = [code, end?["reason"]?.string].compactMap(\.self).joined(separator: ", ")
       case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
         kind = .configuration
+        isFinal = !(Self.passing + Self.awaitingObjects).contains { message.contains($0) }
       default: continue
       }
       self.message = Self.line(message)
@@ -99,7 +107,24 @@ package struct PodProblem: Sendable, Equatable {
     "have not yet been read", "timed out waiting", "deadline exceeded", "is reserved for",
   ]
 
-  /// Whether the problem is permanent: a node may come back, but a wrong image name stays wrong.
+  /// The errors about a Secret or ConfigMap, which an operator may still create or fill.
+  ///
+  /// Source: makeEnvironmentVariables in kubelet_pods.go.
+  private static let awaitingObjects: [String] = ["secret \"", "configmap \"", "couldn't find key"]
+
+  private static func isFinal(_ state: String, _ error: PullError, of pod: JSONValue) -> Bool? {
+    if ["InvalidImageName", "ErrImageNeverPull"].contains(state) { return true }
+    switch error.cause {
+    case .authority, .plainHTTP, .missing: return true
+    // An operator may still create the pod's pull secret.
+    case .login, .blocked: return pod["spec"]?["imagePullSecrets"]?[0] == nil
+    case .throttled: return false
+    // Older kubelets add no reason after the quoted image.
+    case .other: return state == "ImagePullBackOff" && !error.reason.contains("\": ") ? nil : false
+    }
+  }
+
+  /// Whether the pod itself is at fault, rather than a node that is slow, full or absent.
   package var isLasting: Bool {
     switch kind {
     case .image, .crash: true

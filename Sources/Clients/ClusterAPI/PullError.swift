@@ -27,22 +27,42 @@ struct PullError: Sendable, Equatable {
     reason = TerminalText.escape(String(rest))
   }
 
+  enum Cause {
+    case throttled, blocked, login, authority, plainHTTP, missing
+    /// The registry did not answer, or had an error of its own.
+    case other
+  }
+
+  var cause: Cause {
+    // Only whole words count, because digests, ports and image names contain any text.
+    let words: [Substring] = reason.lowercased().split { " ,;()".contains($0) }.map {
+      $0.hasSuffix(":") ? $0.dropLast() : $0
+    }
+    let text: String = " \(words.joined(separator: " ")) "
+    func says(_ phrases: String...) -> Bool { phrases.contains { text.contains(" \($0) ") } }
+    if says("429", "toomanyrequests", "too many requests") { return .throttled }
+    if says("403", "forbidden") { return .blocked }
+    if says("401", "unauthorized", "authorization", "auth credentials") { return .login }
+    if says("x509") { return .authority }
+    if says("http response to https") { return .plainHTTP }
+    return says("not found", "manifest unknown") ? .missing : .other
+  }
+
   var remedy: String {
-    func says(_ words: String...) -> Bool { words.contains { reason.contains($0) } }
+    switch cause {
+    case .throttled:
+      "the registry limits the rate of pulls: wait, or set a login or a mirror in spec.registries"
     // Public registries block the addresses of some hosting providers, and no login helps then.
-    if says("Forbidden", ": 403", " 403 ") {
-      return "the registry may block the node's address: set a mirror in spec.registries, or give "
+    case .blocked:
+      "the registry may block the node's address: set a mirror in spec.registries, or give "
         + "the host another public address; for a private image, correct the registry's login"
+    case .login: "correct the registry's login in spec.registries"
+    case .authority: "set the registry's CA: caFile in spec.registries"
+    case .plainHTTP: "the registry uses plain HTTP: set protocol: http in spec.registries"
+    case .missing: "correct the image's name or tag"
+    case .other:
+      "allow the nodes to reach the registry, set a mirror in spec.registries, or put the "
+        + "image's archive into images/ of a directory in spec.artifacts.sources"
     }
-    if says("401", "unauthorized", "authorization", "auth credentials") {
-      return "correct the registry's login in spec.registries"
-    }
-    if says("x509") { return "set the registry's CA: caFile in spec.registries" }
-    if says("HTTP response to HTTPS") {
-      return "the registry uses plain HTTP: set protocol: http in spec.registries"
-    }
-    if says("not found", "manifest unknown") { return "correct the image's name or tag" }
-    return "allow the nodes to reach the registry, set a mirror in spec.registries, or put the "
-      + "image's archive into images/ of a directory in spec.artifacts.sources"
   }
 }

@@ -15,8 +15,6 @@ struct TestPods: Sendable {
   let namespace: String
   let images: TestImages
   let timeout: Duration
-  /// How long image pull failures are tolerated; the kubelet retries after 10 s.
-  var pullTimeout = Duration.seconds(20)
   /// The time for retries that all checks share.
   let retries: RetryWindow
   private let expiry = Expiry()
@@ -139,6 +137,7 @@ struct TestPods: Sendable {
   ) async throws -> JSONValue {
     let end: Duration = created + limit
     var nextLook = Time.now + .seconds(5)
+    var answer = FinalAnswer()
     while true {
       let pod = try await clients.withAnyAPI { try await $0.get("\(collection)/\(name)") }
       let phase = pod?["status"]?["phase"]?.string ?? "missing"
@@ -147,8 +146,10 @@ struct TestPods: Sendable {
         let why = pod?["status"]?["message"]?.string.map(Check.brief)
         throw Failure(.step, "the pod \(name) has failed", why: why)
       }
-      if let problem = pod.flatMap(PodProblem.init), case .image(let image) = problem.kind,
-        Time.now >= created + pullTimeout
+      let problem: PodProblem? = pod.flatMap(PodProblem.init)
+      answer.note(problem, at: Time.now)
+      if let problem, case .image(let image) = problem.kind,
+        answer.stands(at: Time.now) || expires(at: end)
       {
         // While the kubelet backs off, only an event has the registry's answer.
         let event = try await events(of: name).last { $0.hasPrefix("Failed to pull image") }

@@ -22,6 +22,10 @@ import Testing
     ),
     ("r.example/a:1: not found", "name or tag"),
     ("dial tcp 192.0.2.1:443: connect: connection refused", "spec.artifacts.sources"),
+    ("unexpected status from GET request to https://r.example/v2/: 429 Too Many Requests", "rate"),
+    ("toomanyrequests: You have reached your unauthenticated pull rate limit", "rate"),
+    ("r.example/a@sha256:e401f403a429: not found", "name or tag"),
+    ("dial tcp 192.0.2.1:4031: i/o timeout", "spec.artifacts.sources"),
     ("x509: certificate signed by unknown authority", "caFile"),
     ("http: server gave HTTP response to HTTPS client", "protocol: http"),
   ])

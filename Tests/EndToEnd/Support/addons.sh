@@ -87,7 +87,7 @@ addons_work() {
   check "up reports where an object is that the API server rejects" refuses 1 "$work/web.yaml:" run up --yes
   write_manifest three
   sed -i 's/busybox:1/busybox:none/' "$work/web.yaml"
-  check "up reports an image that cannot be pulled" refuses 1 "cannot pull kubewright.local/busybox:none" run up --yes
+  check "up reports an image that cannot be pulled" refuses 1 "cannot pull kubewright.local/busybox:none" run up --yes --timeout 30
   write_manifest 'four; exit 3'
   check "up reports a pod that crashes" refuses 1 "exit code 3" run up --yes
 

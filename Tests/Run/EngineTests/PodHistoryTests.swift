@@ -18,7 +18,7 @@ import Values
 
   @Test(arguments: [
     ("CrashLoopBackOff", 0, 1, true), ("CrashLoopBackOff", 3, 4, false),
-    ("CrashLoopBackOff", 3, 5, true), ("ImagePullBackOff", 3, 3, true),
+    ("CrashLoopBackOff", 3, 5, true), ("InvalidImageName", 3, 3, true),
   ])
   func anEarlierCrashGetsTwoMoreStarts(reason: String, before: Int, after: Int, ends: Bool) throws {
     var history = PodHistory()
@@ -26,11 +26,62 @@ import Values
     for restarts in [before, after] {
       history.note([spared, try Self.pod("web", reason, restarts: restarts)], at: .zero)
     }
-    let limit = reason == "CrashLoopBackOff" ? 90 : 10
+    let limit = reason == "CrashLoopBackOff" ? 90 : 30
     #expect(history.hopeless(at: .seconds(limit - 1)) == nil)
     #expect(history.hopeless(at: .seconds(limit))?.pod == (ends ? "web" : nil))
     let worst = try #require(history.problems.first)
     #expect(history.remedy(for: worst).contains("kubectl delete pod") == !ends)
+  }
+
+  private static func waiting(_ reason: String, _ message: String, spec: JSONValue = [:])
+    -> JSONValue
+  {
+    let state: JSONValue = ["waiting": ["reason": .string(reason), "message": .string(message)]]
+    return ["spec": spec, "status": ["containerStatuses": [["state": state]]]]
+  }
+
+  private static let backOff: JSONValue = waiting(
+    "ImagePullBackOff",
+    "Back-off pulling image \"a\""
+  )
+
+  @Test(arguments: [
+    ("ErrImagePull", "r.example/a:1: not found", true),
+    ("ErrImagePull", "unexpected status: 401 Unauthorized", true),
+    ("ErrImagePull", "unexpected status: 429 Too Many Requests", false),
+    ("ErrImagePull", "unexpected status: 503 Service Unavailable", false),
+    ("ErrImagePull", "dial tcp 192.0.2.1:443: i/o timeout", false),
+    ("ErrImagePull", "pull QPS exceeded", false),
+    ("CreateContainerConfigError", "secret \"db\" not found", false),
+    ("CreateContainerConfigError", "couldn't find key a in ConfigMap n/c", false),
+    ("CreateContainerConfigError", "container has runAsNonRoot and image will run as root", true),
+  ])
+  func onlyAnswersThatLastEndAWaitEarly(reason: String, message: String, ends: Bool) {
+    var history = PodHistory()
+    let pod: JSONValue = Self.waiting(reason, message)
+    history.note([pod], at: .zero)
+    history.note([reason == "ErrImagePull" ? Self.backOff : pod], at: .seconds(12))
+    #expect(history.hopeless(at: .seconds(29)) == nil)
+    #expect((history.hopeless(at: .seconds(600)) != nil) == ends)
+  }
+
+  @Test func aPullSecretMayStillBeCreated() {
+    var history = PodHistory()
+    let spec: JSONValue = ["imagePullSecrets": [["name": "login"]]]
+    history.note([Self.waiting("ErrImagePull", "401 Unauthorized", spec: spec)], at: .zero)
+    #expect(history.hopeless(at: .seconds(600)) == nil)
+  }
+
+  @Test func aPullThatFailedBeforeTheRunGetsItsNextAttempt() throws {
+    var history = PodHistory()
+    let message: String = "Back-off pulling image \"a\": ErrImagePull: 401 Unauthorized"
+    for time in [0, 200] {
+      history.note([Self.waiting("ImagePullBackOff", message)], at: .seconds(time))
+    }
+    #expect(history.hopeless(at: .seconds(290)) == nil)
+    #expect(history.remedy(for: try #require(history.problems.first)).contains("delete pod"))
+    history.note([Self.waiting("ErrImagePull", "401 Unauthorized")], at: .seconds(300))
+    #expect(history.hopeless(at: .seconds(330)) != nil)
   }
 
   @Test func aCrashLoopMayLastWhileAnotherPodIsCreated() throws {

@@ -4,6 +4,7 @@ import ClusterAPI
 import Engine
 import PKI
 import Spec
+import TestSupport
 import Testing
 import Transport
 import Values
@@ -57,14 +58,12 @@ import Values
         }
       }
     )
-    var pods = TestPods(
+    return TestPods(
       clients: clients,
       namespace: "n",
       images: TestImages(loaded: [:]),
       timeout: .seconds(120)
     )
-    pods.pullTimeout = .zero
-    return pods
   }
 
   @Test(arguments: [3, 11, 250]) func checksGrowWithTheNumberOfNodes(_ count: Int) {
@@ -124,7 +123,7 @@ import Values
     let pods = Self.pods(dead: dead, offline: offline, logs: logs)
     var workloads =
       WorkloadChecks(cluster: Self.cluster, pods: pods, ready: ready, timeout: .zero)
-    let checks = try await workloads.run()
+    let checks = try await Time.$source.withValue(JumpingTime()) { try await workloads.run() }
     #expect(Set(workloads.workers.map(\.name)) == ready.subtracting(dead).subtracting(offline))
     return Dictionary(
       checks.map { ("\($0.area) \($0.subject)", ($0.passed ? "ok: " : "FAILED: ") + $0.detail) },

@@ -7,17 +7,18 @@ import Values
 struct PodHistory {
   /// The problems from the last poll, worst first.
   private(set) var problems: [PodProblem] = []
-  /// When each pod first had a lasting problem.
-  private var firstSeen: [String: Duration] = [:]
+  /// The pods with a lasting problem that has occurred during this wait.
+  private var answers: [String: FinalAnswer] = [:]
+  /// The pods whose kubelet has been backing off from a pull since before this wait.
+  ///
+  /// The run may have repaired the cause, and the next attempt may be five minutes away.
+  private var backingOff: Set<String>?
   /// How often each container of each pod had restarted at the first poll.
   private var previousRestarts: [String: [String: Int]] = [:]
   /// The highest value of each counter, so that flapping pods do not count as progress.
   private var records: [String: Int] = [:]
   /// When the rollout last made progress, or a node was still creating one of its pods.
   private var lastActivity: Duration?
-
-  /// How long a persistent problem is tolerated, because a registry may fail once.
-  private static let timeout = Duration.seconds(10)
 
   /// How long a crash loop is tolerated after the rollout last made progress.
   ///
@@ -39,15 +40,19 @@ struct PodHistory {
     {
       lastActivity = now
     }
-    firstSeen = firstSeen.filter { pod, _ in found.contains { $0.pod == pod } }
+    let waiting: Set<String> = Set(found.filter(\.awaitsNextPull).map(\.id))
+    backingOff = backingOff?.intersection(waiting) ?? waiting
+    answers = answers.filter { id, _ in found.contains { $0.id == id } }
     for pod in pods where !mayRecover(pod) {
-      guard let problem = PodProblem(pod), problem.isLasting else { continue }
-      firstSeen[problem.pod] = firstSeen[problem.pod] ?? now
+      guard let problem = PodProblem(pod), problem.isLasting,
+        backingOff?.contains(problem.id) != true
+      else { continue }
+      answers[problem.id, default: FinalAnswer()].note(problem, at: now)
     }
     // Every pod passes through the creation state, so that state is the least informative.
     func rank(_ problem: PodProblem) -> Int {
       guard problem.isLasting else { return problem.kind == .creating ? 3 : 2 }
-      return firstSeen[problem.pod] == nil ? 1 : 0
+      return answers[problem.id] == nil ? 1 : 0
     }
     problems = (0...3).flatMap { wanted in found.filter { rank($0) == wanted } }
   }
@@ -57,7 +62,7 @@ struct PodHistory {
     let isQuiet = now - (lastActivity ?? now) >= Self.crashTimeout
     return problems.first { problem in
       if case .crash = problem.kind, !isQuiet { return false }
-      return problem.isLasting && now - (firstSeen[problem.pod] ?? now) >= Self.timeout
+      return problem.isLasting && answers[problem.id]?.stands(at: now) == true
     }
   }
 
@@ -73,9 +78,13 @@ struct PodHistory {
   }
 
   func remedy(for problem: PodProblem) -> String {
-    guard problem.isLasting, firstSeen[problem.pod] == nil else { return problem.remedy }
-    return "it crashed before this run, and may wait five minutes for its next start: run "
-      + "`kubectl delete pod -n \(problem.namespace) \(problem.pod)`, and then this command again"
+    guard problem.isLasting, answers[problem.id] == nil else { return problem.remedy }
+    let restart: String =
+      "run `kubectl delete pod -n \(problem.namespace) \(problem.pod)`, and then this command again"
+    guard case .image = problem.kind else {
+      return "it crashed before this run, and may wait five minutes for its next start: \(restart)"
+    }
+    return "\(problem.remedy); the kubelet may wait five minutes for its next pull, so \(restart)"
   }
 
   /// Whether the pod crashed before the wait, and the run may have repaired the cause.
@@ -95,4 +104,8 @@ struct PodHistory {
     else { return false }
     return previous > 0 && restarts[name, default: 0] - previous < 2
   }
+}
+
+extension PodProblem {
+  fileprivate var id: String { "\(namespace)/\(pod)" }
 }
