@@ -6,6 +6,15 @@ import Testing
 
 /// When a finding about etcd asks for a restore, and from where.
 struct EtcdRecoveryTests {
+  @Test func aDatabaseThatIsOlderThanTheSnapshotIsDamaged() {
+    var fixture = ClusterFixture()
+    fixture.damage("a")
+    fixture["a"].logs["etcd.service"] = [
+      "database file (/var/lib/etcd/member/snap/db index 7) does not match with snapshot (index 9)"
+    ]
+    #expect(fixture.findings.map(\.rule) == ["etcd-damaged"])
+  }
+
   @Test func damageIsRepairedFromTheOtherMembersOrElseFromTheNewestSnapshot() {
     var fixture = ClusterFixture()
     fixture.damage("a")

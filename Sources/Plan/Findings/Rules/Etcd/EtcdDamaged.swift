@@ -10,7 +10,7 @@ enum EtcdDamaged: HostRule {
   private static let errors =
     KnownError.ofDatabase + [
       "crc mismatch", "snapshot file doesn't exist",
-      "database file does not match", "max entry size limit exceeded", "raft log corrupted",
+      "does not match with snapshot", "max entry size limit exceeded", "raft log corrupted",
     ]
 
   static func isDamaged(_ host: HostEvidence, in evidence: Evidence) -> Bool {
