@@ -50,6 +50,18 @@ struct BusyServerTests {
     #expect(failure?.isServerError != true)
   }
 
+  @Test(arguments: [(4, 12), (30, 30), (86_400, 32), (-1, 10)])
+  func aRetryWaitsAsLongAsTheServerAsks(asked: Int, waited: Int) async {
+    let time = JumpingTime()
+    let client = SecureClient(base: "https://a") { _, _, _ in
+      SecureClient.Reply(status: 429, body: [], retryAfter: asked)
+    }
+    _ = try? await Time.$source.withValue(time) {
+      try await KubernetesAPI(client: client).get("/a")
+    }
+    #expect(time.now == .seconds(waited))
+  }
+
   @Test(arguments: [200, 429, 503, nil] as [Int?], ["kube-apiserver", "haproxy"])
   func aPreviousServerThatFailsMayServeNodes(status: Int?, binary: String) async throws {
     let clients = ClusterClients.simulated { _, _, _ in

@@ -18,6 +18,7 @@ extension ChartRealBinaryTests {
       try await charts.aHookOutlivesItsResult()
       try await charts.deleteHooksKeepTheirLevel()
       try await charts.ignoredFieldsStay()
+      try await charts.valuesOfEverySizeArrive()
       try await charts.aBegunHandoverDeletesNothing()
       try await SmallCharts(cluster: try ChartCluster(api, cni: .cilium)).ciliumChangesItsMinor()
     }
@@ -76,6 +77,22 @@ private struct SmallCharts {
     #expect(try await cluster.up([staying]) == ["post-delete"])
     #expect(try await level() == nil)
     #expect(try await cluster.plan([staying]) == [])
+  }
+
+  /// Helm reads its input in blocks of 4096 bytes.
+  func valuesOfEverySizeArrive() async throws {
+    let template: String =
+      "{apiVersion: v1, kind: ConfigMap, metadata: {name: 'has-{{ len (.Values.a | default \"\") }}'}}"
+    var chart: ChartSpec = try cluster.chart("sized", in: "default", template)
+    let path: String = "\(cluster.scratch.path)/sized.json"
+    chart.values = [.file(path)]
+    for size in [4095, 4096, 4097, 8192, 65_536, 1 << 20] {
+      let length: Int = size - JSONValue.object(["a": ""]).encoded.count
+      let values: JSONValue = ["a": .string(String(repeating: "x", count: length))]
+      try cluster.scratch.write(String(decoding: values.encoded, as: UTF8.self), to: "sized.json")
+      let names: [String] = try await cluster.plan([chart]).map(\.name)
+      #expect(names.contains("configmap/has-\(length) -n default"), "\(size) bytes: \(names)")
+    }
   }
 
   func ignoredFieldsStay() async throws {
