@@ -88,7 +88,7 @@ package struct ChartRenderer: Sendable {
     )
     try await markDecrypted(&pairs, of: chart, apiVersions)
     let objects = pairs.map(\.first)
-    let served = try await api?.resources(of: Set(objects.map(\.apiVersion)))
+    let served = try await api?.availableResources(of: Set(objects.map(\.apiVersion)))
     let passwords = chart.values.passwords
     let scopes = KindScopeGuesser(defined: earlier + objects)
     for (index, object) in objects.enumerated() {
@@ -99,11 +99,11 @@ package struct ChartRenderer: Sendable {
       pairs[index].first.content = object.content.merging(patch)
       pairs[index].first.passwords = passwords
       pairs[index].second = pairs[index].second.merging(patch)
-      if let resource, object.isSecret || pairs[index].first.content != pairs[index].second {
-        pairs[index].live = try await api?.get(
-          resource.path(name: object.name, namespace: namespace)
-        )
-      }
+      guard object.isSecret || pairs[index].first.content != pairs[index].second else { continue }
+      // Without the live object, its generated values would be replaced.
+      if let outage = served?.outages[object.apiVersion] { throw outage }
+      guard let resource else { continue }
+      pairs[index].live = try await api?.get(resource.path(name: object.name, namespace: namespace))
     }
     let isDue = state == .due(state.operation)
     pairs = pairs.map { $0.marked(for: isDue ? chart.digest : nil) }

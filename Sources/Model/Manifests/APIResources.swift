@@ -41,7 +41,15 @@ package struct APIResources: Sendable {
   /// The API versions that were looked up, also those that the API does not serve.
   package var asked: Set<String> = []
 
+  /// Why API versions could not be looked up; their kinds are unknown, not absent.
+  package var outages: [String: Failure] = [:]
+
   package init() {}
+
+  /// Returns why some version of a kind's group could not be looked up.
+  package func outage(of kind: GroupKind) -> Failure? {
+    outages.filter { $0.key.hasPrefix("\(kind.group)/") }.min { $0.key < $1.key }?.value
+  }
 
   /// The entry for an object's kind and version; nil if the API does not serve it.
   package subscript(object: APIObject) -> Entry? {

@@ -61,8 +61,9 @@ package struct DesiredObjects: Sendable {
     let needed: [Failure] = comparison.rejected.filter { $0.stage != .addons }.map(\.failure)
     guard needed.isEmpty else { throw Failures(needed) }
     // Unknown kinds are tolerated while a chart is due, because its pods may create CRDs when they
-    // start.
-    let awaited: [APIObject] = releases.contains(where: \.isDue) ? comparison.withoutKind : []
+    // start. An API that is down is always tolerated, because the run may repair it.
+    let awaited: [APIObject] =
+      (releases.contains(where: \.isDue) ? comparison.withoutKind : []) + comparison.unavailable
     for (object, _, failure) in comparison.rejected where !awaited.contains(object) {
       skippedObjects.add(object, of: order, rejectedWith: failure)
     }
@@ -91,6 +92,11 @@ package struct DesiredObjects: Sendable {
       found[object.identity] = .creation(object)
       found[object.identity]?.note = "if this run brings its kind"
     }
+    for object in comparison.unavailable {
+      found[object.identity] = .creation(object)
+      found[object.identity]?.note =
+        "if it is missing or differs: the API \(TerminalText.escape(object.apiVersion)) is down"
+    }
     found = found.filter { !skippedObjects.identities.contains($0.key) }
     let ofCharts = Prerequisites(
       changing: releases.flatMap(\.objects).filter { found[$0.identity] != nil }
@@ -107,6 +113,7 @@ package struct DesiredObjects: Sendable {
     var lines = order.lines(
       ready: ready,
       late: Set((comparison.withoutKind + forbidden).map(\.identity)),
+      unavailable: Set(comparison.unavailable.map(\.identity)),
       removals: removals.filter {
         prunes || order.hasChart(of: $0) || SharedKeys.revokes($0)
           || $0.name == PublishedAuthorities.title

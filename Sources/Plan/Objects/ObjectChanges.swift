@@ -16,17 +16,27 @@ extension ChartOrder {
   func lines(
     ready: Int,
     late: Set<String> = [],
+    unavailable: Set<String> = [],
     removals: [ObjectChange] = [],
     _ change: (APIObject) -> ObjectChange?
   ) -> [ObjectChange] {
-    var lines = first.filter { !late.contains($0.identity) }.compactMap(change)
+    // Objects whose API is down come after everything that may repair it. Only a chart that is due
+    // keeps them, because its hooks may need them.
+    let movable: [APIObject] =
+      first + charts.filter { !$0.release.isDue }.flatMap(\.release.objects) + last
+    let waiting: [APIObject] = movable.filter { unavailable.contains($0.identity) }
+    let moved: Set<String> = Set(waiting.map(\.identity))
+    func inPlace(_ object: APIObject) -> ObjectChange? {
+      moved.contains(object.identity) ? nil : change(object)
+    }
+    var lines = first.filter { !late.contains($0.identity) }.compactMap(inPlace)
     for (index, (release, followers)) in charts.enumerated() {
       func changes(in phase: ObjectChange.Phase) -> [ObjectChange] {
         switch phase {
         case .release: release.isDue ? [.completing(release)] : []
         case .definitions: release.definitions.compactMap(change)
         case .hooksBefore: release.hooksBefore.map(ObjectChange.running)
-        case .objects: release.objects.compactMap(change)
+        case .objects: release.objects.compactMap(inPlace)
         case .hooksAfter: release.hooksAfter.map(ObjectChange.running)
         case .deleteHooks, .removals:
           removals.filter { $0.chart == release.spec.release && $0.phase == phase }
@@ -38,7 +48,8 @@ extension ChartOrder {
       own += followers.compactMap(change)
       lines += index < ready ? own : own.made(in: .nextPlan)
     }
-    var rest = (first.filter { late.contains($0.identity) } + last).compactMap(change)
+    var rest = (first.filter { late.contains($0.identity) } + last).compactMap(inPlace)
+    rest += waiting.compactMap(change)
     for var removal in removals where !hasChart(of: removal) {
       removal.followsRollouts = true
       rest.append(removal)

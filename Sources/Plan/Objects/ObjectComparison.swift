@@ -47,10 +47,12 @@ package struct ObjectComparison: Sendable {
   private(set) var rejected: [(object: APIObject, stage: Stage, failure: Failure)] = []
   /// The pending objects that the API server rejects until their predecessors are deleted.
   private(set) var needingRoom: [(object: APIObject, failure: Failure)] = []
-  /// Whether all faults are kinds that the cluster does not have yet.
+  /// Whether all faults are kinds that the cluster does not serve yet.
   package private(set) var lacksKinds = true
   /// The objects whose kinds the cluster does not have.
   private(set) var withoutKind: [APIObject] = []
+  /// The objects whose aggregated API is down, so that it is unknown whether they differ.
+  package private(set) var unavailable: [APIObject] = []
   /// The pending objects that admission forbids until the run has applied their prerequisites.
   private(set) var forbidden: [APIObject] = []
   package private(set) var prerequisites = Prerequisites(changing: [])
@@ -165,6 +167,9 @@ package struct ObjectComparison: Sendable {
       case .unknownKind(let object):
         rejected.append((object, stage, object.unknownKind))
         withoutKind.append(object)
+      case .unavailable(let object, let outage):
+        rejected.append((object, stage, object.failure(during: outage)))
+        unavailable.append(object)
       case .refused(let refusal, let fault, let found):
         let isEarly = prerequisites.mayAccept(found.object, isForbidden: refusal.isForbidden)
         let getsRoom: Bool = refusal.isTaken && !predecessors(of: found.object).isEmpty

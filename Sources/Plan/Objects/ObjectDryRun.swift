@@ -15,6 +15,8 @@ package struct ObjectDryRun: Sendable {
     case refused(ApplyResult.Rejection, Failure, pending: ObjectComparison.Pending)
     /// The cluster does not have its kind.
     case unknownKind(APIObject)
+    /// The server of its aggregated API is down.
+    case unavailable(APIObject, Failure)
   }
 
   package struct Request: Sendable {
@@ -245,6 +247,21 @@ extension APIObject {
   package var unknownKind: Failure {
     let why = "there is no \(kind) in \(apiVersion)"
     return failure("the cluster does not have this kind", why: why, field: "kind")
+  }
+
+  /// The failure for an object whose aggregated API is down.
+  func failure(during outage: Failure) -> Failure {
+    var found: Failure = failure(
+      "is not applied, because the API \(apiVersion) is down",
+      why: outage.why ?? outage.what
+    )
+    found.kind = .step
+    found.recommend(
+      Remedy(
+        "repair the service that `kubectl get apiservices` shows as unavailable, and \(.runAgain)"
+      )
+    )
+    return found
   }
 
   /// The failure for an object that the API server rejects.

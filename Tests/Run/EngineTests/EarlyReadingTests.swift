@@ -88,7 +88,7 @@ import Values
     }
     let api = KubernetesAPI(client: client)
     let known = try await api.resources(of: ["v1"])
-    _ = try await api.resources(of: ["v1", "apps/v1"], addedTo: known)
+    _ = try await api.availableResources(of: ["v1", "apps/v1"], addedTo: known)
     let paths = await record.entries
     #expect(paths == ["/api/v1", "/apis/apps/v1"])
   }

@@ -33,6 +33,7 @@ struct ManifestRealBinaryTests {
       try await cluster.doesOnlyWhatIsListed()
       if minor >= KubernetesVersion(1, 27, 0).minor { try await cluster.namesLosses() }
       if isServerSide { try await cluster.namesAKindWithoutItsWebhook() }
+      if isServerSide { try await cluster.repairsAnAggregatedAPI() }
       try await cluster.leavesOutATerminatingNamespace()
     }
   }
@@ -113,6 +114,58 @@ private struct Cluster {
     try await convert(by: ["strategy": "None", "webhook": .null], works: true)
     #expect(try await up(kind, about: "a") == ["no longer in the spec"])
     #expect(try await reader.changes(of: desired(kind)).warnings == [])
+  }
+
+  /// An APIService without its Service hides the objects of a custom kind, until it is reset.
+  func repairsAnAggregatedAPI() async throws {
+    let kind: String = """
+      {apiVersion: apiextensions.k8s.io/v1, kind: CustomResourceDefinition, metadata: {name: rules.far.test},
+       spec: {group: far.test, scope: Cluster, names: {kind: Rule, plural: rules},
+        versions: [{name: v1, storage: true, served: true, schema: {openAPIV3Schema: {type: object}}}]}}
+
+      """
+    func object(_ type: String, _ name: String) -> String {
+      "---\n{\(type), metadata: {name: \(name)}}\n"
+    }
+    func rule(_ name: String) -> String { object("apiVersion: far.test/v1, kind: Rule", name) }
+    func exists(_ name: String) async throws -> Bool {
+      try await api.get("/apis/far.test/v1/rules/\(name)") != nil
+    }
+    func route(to service: JSONValue) async throws {
+      let spec: JSONValue = ["service": service, "insecureSkipTLSVerify": .bool(service != .null)]
+      let labels: JSONValue = ["kube-aggregator.kubernetes.io/automanaged": .null]
+      _ = try await api.merge(
+        ["metadata": ["labels": labels], "spec": spec],
+        into: "/apis/apiregistration.k8s.io/v1/apiservices/v1.far.test"
+      )
+      let poll = Poll(until: "the route has changed", timeout: .seconds(120)) { _ in }
+      while try await api.client.send("GET", "/apis/far.test/v1").succeeded != (service == .null) {
+        guard try await poll.again("not yet") else { throw poll.failure("not yet") }
+      }
+    }
+    try await up(kind + rule("old") + rule("kept"))
+    // The definition leaves the spec and is kept, as an aggregated API has none.
+    try await up(rule("old") + rule("kept"))
+    try await route(to: ["namespace": "default", "name": "gone"])
+
+    let text: String =
+      rule("kept") + rule("new") + object("apiVersion: v1, kind: ConfigMap", "repair")
+    let changes: [ObjectChange] = try await plan(text)
+    #expect(changes.suffix(2).map(\.name) == ["rule/kept", "rule/new"])
+    #expect(!changes.contains { $0.name == "rule/old" })
+    let failures = await #expect(throws: Failures.self) {
+      try await Time.$source.withValue(JumpingTime()) { try await apply(changes, of: text) }
+    }
+    #expect(failures?.description.contains("rule/new: is not applied") == true)
+    #expect(try await api.get("/api/v1/namespaces/default/configmaps/repair") != nil)
+    let warnings: [String] = try await reader.changes(of: desired("")).warnings
+    #expect(warnings.map { $0.contains("Rule.far.test") } == [true])
+
+    async let applied: Void = apply(changes, of: text)
+    try await route(to: .null)
+    try await applied
+    #expect(try await [exists("old"), exists("kept"), exists("new")] == [true, true, true])
+    #expect(try await up(text, about: "old") == ["no longer in the spec"])
   }
 
   /// Without controllers, a deleted namespace stays.

@@ -75,7 +75,11 @@ struct ComparisonReader: Sendable {
     async let supportsDryRuns = api.supportsDryRuns()
     let (scope, known) = try await withParent(first)
     let objects: [APIObject] = scope.compared.map(\.object)
-    var served = try await api.resources(of: scope.apiVersions, kinds: scope.kinds, addedTo: known)
+    var served = try await api.availableResources(
+      of: scope.apiVersions,
+      kinds: scope.kinds,
+      addedTo: known
+    )
     served.expect(objects)
     let resources = served
     let isSupported = try await supportsDryRuns
@@ -85,7 +89,10 @@ struct ComparisonReader: Sendable {
     let results = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
       1 + $0.content.encoded.count / 16_384
     } _: { object -> (outcome: ObjectDryRun.Outcome, warnings: [String]) in
-      guard let resource = resources[object] else { return (.unknownKind(object), []) }
+      guard let resource = resources[object] else {
+        let outage: Failure? = resources.outages[object.apiVersion]
+        return (outage.map { .unavailable(object, $0) } ?? .unknownKind(object), [])
+      }
       return try await outcome(of: scope.dryRun(of: object, resource, isSupported: isSupported))
     }
     let outcomes: [ObjectDryRun.Outcome] = results.map(\.outcome)
@@ -105,7 +112,7 @@ struct ComparisonReader: Sendable {
   {
     if case .none = scope.pruning { return (scope, APIResources()) }
     // Always discover "v1", because the ApplySet's parent object is a ConfigMap.
-    async let served = api.resources(of: scope.apiVersions.union(["v1"]))
+    async let served = api.availableResources(of: scope.apiVersions.union(["v1"]))
     let parent: JSONValue? = try await api.get(ApplySet.path)
     return (scope.withParent(parent), try await served)
   }
@@ -150,9 +157,12 @@ struct ComparisonReader: Sendable {
       "?labelSelector=\(ApplySet.memberLabel.replacing("/", with: "%2F"))%3D\(ApplySet.id)"
     let found = try await scope.kinds.concurrentMap(limit: 16) {
       kind -> (removals: [ObjectRemoval], unreadable: UnreadableKind?) in
-      // A kind that the cluster no longer serves has no objects either.
-      guard let resource = resources[kind] else { return ([], nil) }
       do {
+        guard let resource = resources[kind] else {
+          if let outage = resources.outage(of: kind) { throw outage }
+          // A kind that the cluster no longer serves has no objects either.
+          return ([], nil)
+        }
         let list = try await api.list(resource.everywhere + selector)
         return (ObjectRemoval.all(in: list, of: kind, resource, scope), nil)
       } catch let failure as Failure {
