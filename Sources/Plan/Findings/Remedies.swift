@@ -2,6 +2,7 @@
 
 import Facts
 import Spec
+import Values
 
 /// The remedies that several rules share.
 enum Remedies {
@@ -25,6 +26,14 @@ enum Remedies {
   }
 
   static func rebuildCommand(_ host: String) -> String { "run `kubewright up --rebuild \(host)`" }
+
+  /// Returns the command that deletes a node, with the claims that lose their volumes by it.
+  static func deletion(ofNode name: String, in evidence: Evidence) -> String {
+    let claims: [String] = evidence.volumes.filter { !$0.isZonal && $0.isOnly(on: [name]) }
+      .map(\.claim)
+    return "`kubectl delete node \(name)`"
+      + (claims.isEmpty ? "" : " (this strands the volumes of \(NameList.of(claims.sorted())))")
+  }
 
   static func restart(_ unit: String) -> String { "on the host, run `systemctl restart \(unit)`" }
 

@@ -44,7 +44,8 @@ extension Evidence {
       PodsNotEnding.self, PodNotSandboxed.self, NodeCordoned.self, WebhookDown.self,
       PodsRejected.self, ServiceNetworkDeleted.self, AddonMissing.self, AddonDown.self,
       ExtensionDown.self, TrafficFails.self,
-      ChecksFail.self, PolicyUnenforced.self, NamespaceStuck.self, InputChanged.self,
+      ChecksFail.self, VolumeLost.self, PolicyUnenforced.self, NamespaceStuck.self,
+      InputChanged.self,
       HostDrift.self,
       MaintenanceStopped.self, PatchesWaiting.self, UserDataOutdated.self, MachineWaiting.self,
     ]

@@ -25,11 +25,20 @@ package struct RunLeftovers: Sendable {
   var hasObjects = false
   /// The differences that the final comparison found.
   package var leftovers: [Failure] = []
+  /// The claims whose data is missing after a restore.
+  package var lostVolumes: [Failure] = []
   /// Whether one of the hosts answers, so that a diagnosis can say more.
   package var hasFailedHosts = false
 
   /// A one-line summary of what does not match the spec, and what to do; nil if everything matches.
   package var summary: String? {
+    guard !lostVolumes.isEmpty else { return ofSpec }
+    let claims: String = lostVolumes.count == 1 ? "1 claim" : "\(lostVolumes.count) claims"
+    return "the data of \(claims) is missing, because a restore does not include volumes"
+      + (ofSpec.map { "; \($0)" } ?? ": see above for what to do")
+  }
+
+  private var ofSpec: String? {
     guard hasObjects else {
       return ofHosts
         ?? (leftovers.isEmpty

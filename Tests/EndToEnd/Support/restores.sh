@@ -131,6 +131,6 @@ repeat_continues() (
   code=$1
   shift
   within 60 keep since && processes "$members" etcd | grep "^MainPID=[1-9]" >"$work/members" \
-    && restore_ends "$code" 'the data is restored' "$@" && has_data since \
+    && restore_ends "$code" 'data is restored' "$@" && has_data since \
     && processes "$members" etcd | grep -xF -f "$work/members" | same_files "$work/members" -
 )

@@ -2,6 +2,7 @@
 
 import Components
 import Facts
+import Findings
 import PKI
 import Spec
 import TestSupport
@@ -101,7 +102,7 @@ struct DepartedMemberTests {
       "claimRef": ["name": "data"], source: ["path": "/data"],
       "nodeAffinity": ["required": ["nodeSelectorTerms": [term]]],
     ])
-    #expect(BoundVolume(["spec": spec])?.isZonal == isZonal)
+    #expect(NodeVolume(["spec": spec], among: [])?.isZonal == isZonal)
   }
 
   @Test(arguments: [

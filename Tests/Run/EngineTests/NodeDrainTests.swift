@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Findings
 import Manifests
 import PKI
 import Resources
@@ -347,8 +348,8 @@ import Values
       ["name": "b", "labels": ["host": "b", "zone": "1"]],
     ]
     let bound: JSONValue = ["spec": ["nodeAffinity": affinity, "claimRef": ["name": "data"]]]
-    let volume = try #require(BoundVolume(bound))
-    #expect((volume.loss(without: ["a"], among: nodes) != nil) == isLost)
+    let volume = try #require(NodeVolume(bound, among: nodes))
+    #expect(volume.isOnly(on: ["a"]) == isLost)
   }
 
   @Test func podsStayIfNoOtherNodeTakesThem() {

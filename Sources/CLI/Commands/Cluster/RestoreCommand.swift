@@ -21,7 +21,8 @@ struct RestoreCommand: ConsoleCommand {
     discussion: """
       Works on the same hosts, and on new ones with other names and addresses: edit the spec \
       first. It validates the data while the cluster runs, shows a plan, and asks. Everything in \
-      the API that is newer than the data is lost. Pods on surviving hosts keep running.
+      the API that is newer than the data is lost. Pods on surviving hosts keep running. The \
+      files in volumes are not restored; if a claim's local volume is missing, the exit code is 1.
 
         kubewright restore my-cluster.backup   # also restores the spec and the keys
         kubewright restore etcd-DATE.db        # likewise, beside its etcd-DATE.state
@@ -186,7 +187,7 @@ struct RestoreCommand: ConsoleCommand {
           }
         }
         if let warning = try session.keylessCopies() { await console.say(warning) }
-        return try await outcome.report(.text, console, achieved: "has restored the data")
+        return try await outcome.report(.text, console, achieved: "has restored etcd's data")
       }
       try await operation.dryRun { await console.out(plan: RestoreText.render($0)) }
       await console.say("this was a dry run: nothing was changed")

@@ -215,8 +215,11 @@ extension ApplyOperation.Outcome {
 
 extension RunLeftovers {
   func show(_ console: Console) async {
-    for (title, items) in [("left out:", reasons), ("left over:", leftovers.map(\.description))]
-    where !items.isEmpty {
+    let sections: [(String, [String])] = [
+      ("left out:", reasons), ("left over:", leftovers.map(\.description)),
+      ("not restored:", lostVolumes.map(\.description)),
+    ]
+    for (title, items) in sections where !items.isEmpty {
       await console.say(([title] + items).joined(separator: "\n"))
     }
   }

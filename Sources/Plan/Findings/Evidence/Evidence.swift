@@ -20,6 +20,9 @@ package struct Evidence: Sendable {
   package var unfinished: [UnfinishedOperation] = []
   /// The problems from a run's final comparison that still exist.
   package var leftovers: [Failure] = []
+  /// The volumes of bound claims that depend on nodes.
+  package var volumes: [NodeVolume] = []
+  package var lostVolumes: [LostVolume] = []
   package var returnedHosts: [ReturnedHost] = []
   package var activity: Activity = .idle
   /// The hosts on which the last `up` failed; a nil entry means the cluster as a whole.

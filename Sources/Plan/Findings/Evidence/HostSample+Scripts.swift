@@ -84,6 +84,16 @@ extension HostSample {
       """
   }
 
+  /// Returns a script that prints the index of each of the `paths` that does not exist.
+  package static func script(forMissing paths: [String], limit: Duration) -> String {
+    """
+    \(functions)
+    limit=\(max(1, limit.components.seconds))
+    find_stuck
+    \(Shell.command(["try_volumes"] + paths))
+    """
+  }
+
   /// Returns a script that prints the last errors of units, each line after its unit's name.
   package static func script(forLogsOf units: [String]) -> String {
     functions + "\n" + units.map { Shell.command(["errors", $0]) + "\n" }.joined()

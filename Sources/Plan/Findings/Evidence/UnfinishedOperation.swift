@@ -89,7 +89,7 @@ package enum UnfinishedOperation: Sendable, Equatable {
   package var summary: String {
     switch self {
     case .restore(_, .stopped): "a restore is unfinished, and the cluster is stopped"
-    case .restore: "a restore is unfinished; the data is restored"
+    case .restore: "a restore is unfinished; etcd's data is restored"
     case .recovery: "the rotation of the lost CAs, whose certificates may still work, is unfinished"
     case .revocation: "the rotation of the keys of a revoked host or operator is unfinished"
     case .rotation(.authority(let name)): "the rotation of the \(name.rawValue) CA is unfinished"

@@ -99,6 +99,22 @@ is_safe() {
 
 is_directory() { is_safe "$1" && [ -d "$1" ]; }
 
+# print_missing PATH...: prints the position of each path that does not exist, counting from 0.
+print_missing() {
+  position=0
+  for path; do
+    [ -e "$path" ] || echo "$position"
+    position=$((position + 1))
+  done
+}
+
+# try_volumes PATH...: likewise, but fails if a file system does not answer.
+try_volumes() {
+  cd / && attempt volumes print_missing "$@" && return
+  echo 'a file system does not answer' >&2
+  return 1
+}
+
 # try_mounts: tries one volume of a pod for each file system that has a server.
 try_mounts() {
   awk '$5 ~ /\/pods\/[0-9a-f-]+\/volume/ && $5 !~ /\\/ && $3 ~ /^0:/ && !seen[$3]++ {

@@ -40,7 +40,8 @@ package struct SharedKeys: Sendable {
     return [
       "the keys that all workers once shared keep their permissions, because \(user) may still use "
         + "them; `kubewright up` revokes them once it reaches every node, so add nodes outside "
-        + "the spec to it, or remove them with `kubectl delete node`"
+        + "the spec to it, or remove them with `kubectl delete node`, which strands their local "
+        + "volumes"
     ]
   }
 

@@ -229,7 +229,7 @@ package struct RunningCluster: Sendable, Equatable {
       return
         "the node \(name) is not a host of the spec: it stays in the cluster and keeps its credentials; "
         + "to remove it, run `kubewright reset -f OLD.yaml --host \(name)` with a spec that has it, or "
-        + "`kubectl delete node \(name)` if the host is gone"
+        + "`kubectl delete node \(name)` if the host is gone, which strands its local volumes"
     }
   }
 

@@ -36,6 +36,8 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   package var hadAPI: Bool
   /// Distinguishes snapshots at the same path; earlier Kubewright versions did not record it.
   package var snapshotRevision: Int?
+  /// The hosts of the volumes whose missing paths the kubelets make again, by the volume's name.
+  package var emptiedVolumes: [String: String]?
 
   /// Begins a restore that replaces `clusters`.
   ///
@@ -132,7 +134,7 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
     guard phase != .stopped else { return Self.stopped(by: source.command, kind) }
     return Failure(
       kind,
-      "the data is restored, but the restore has not finished",
+      "etcd's data is restored, but the restore has not finished",
       why: phase == .serving
         ? "some kubelets, controllers and etcd members have yet to start"
         : "hosts and objects have yet to match the spec, and to pass the checks",

@@ -103,6 +103,7 @@ package struct RestoreValidation: Sendable {
       "content   \(data.objects.counting("object")) in \((data.sizeKiB + 1023) / 1024) MiB",
       "Secrets   "
         + (names.isEmpty ? "the data has no encrypted Secrets" : "their keys are here: \(names)"),
+      "volumes   not included: the files in them stay as they are, and new hosts have none",
     ]
     return lines.map { TerminalText.escape($0) }
   }

@@ -35,7 +35,8 @@ extension RunningCluster {
         .preflight,
         "the node \(name) runs Kubernetes \(kubelet), which does not work with \(wanted)",
         why: "this run does not upgrade it",
-        remedy: "repair its host, or remove it: kubectl delete node \(name)"
+        remedy:
+          "repair its host, or give up the node and its local volumes: kubectl delete node \(name)"
       )
     }
   }

@@ -58,6 +58,7 @@ package struct EvidenceReader: Sendable {
       try await addJoinFaults(to: &evidence, clients)
       try await addLeases(to: &evidence, clients)
       try await addReturnedHosts(to: &evidence, clients)
+      try await addVolumes(to: &evidence, clients)
       if withProbes { try await addProbes(to: &evidence, clients) }
     }
     evidence.failedChecks = stateReader.state.failedChecks
@@ -194,6 +195,21 @@ package struct EvidenceReader: Sendable {
       nodes[evidence.hosts[index].name] = reading.nodes[name]?.status
     }
     return nodes
+  }
+
+  private func addVolumes(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
+    guard evidence.api.value != nil else { return }
+    let silent: Set<String> = Set(evidence.hosts.filter { $0.sample?.hangs != false }.map(\.name))
+    let answer: Response<VolumeCheck.Result> = try await Response(within: limit * 6) {
+      try await VolumeCheck(stateReader, clients, limit: limit).run(without: silent)
+    }
+    if let why = answer.error { evidence.unchecked.append("local volumes (\(why))") }
+    guard let found = answer.value else { return }
+    evidence.volumes = found.volumes
+    evidence.lostVolumes = found.lost
+    evidence.unchecked += found.unknown.sorted { $0.key < $1.key }.map {
+      "local volumes on \($0.key) (\($0.value.cause))"
+    }
   }
 
   private func addJoinFaults(to evidence: inout Evidence, _ clients: ClusterClients) async throws {

@@ -143,7 +143,7 @@ extension ClusterClients {
           uniquingKeysWith: { first, _ in first }
         ),
         cordoned: cordoned,
-        bound: try await claims(boundTo: cordoned),
+        bound: try await VolumeReader(clients: self).claims(boundTo: cordoned),
         blocked: blocked
       )
     }

@@ -72,7 +72,8 @@ struct NodeDrain: Sendable {
   /// Cordons `node`, and waits until its pods are evicted.
   private func drain(_ node: NodeStatus, for reason: Drain.Reason) async throws {
     let keepsPods: Bool = reason.stays && node.isCordonedByOthers
-    let pinned: Set<String>? = keepsPods ? try await clients.claims(boundTo: [node.name]) : nil
+    let pinned: Set<String>? =
+      keepsPods ? try await VolumeReader(clients: clients).claims(boundTo: [node.name]) : nil
     try await clients.withAnyAPI { try await $0.cordon(node) }
     try await awaitDeparture(from: node.name, for: reason, pinned: pinned)
     if !reason.stays || reason == .rebuild, node.ready { try await awaitVolumes(of: node.name) }

@@ -111,7 +111,8 @@ extension KnownHost {
     let usual: Remedy =
       """
       fix SSH access and run `kubewright up`, or \(.resetDepartedHost(name)); if \
-      the machine is gone, run `kubectl delete node \(name)`
+      the machine is gone, run `kubewright up` again in a minute, when its node is not Ready: that \
+      plan names the volumes that are lost with it
       """
     return Failure(
       .state,

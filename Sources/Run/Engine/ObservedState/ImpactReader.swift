@@ -74,7 +74,7 @@ struct ImpactReader {
     guard var moves = observedState.moves, moves.nodes != nil else { return observedState }
     var warnings: [String] = []
     do {
-      moves.strandedVolumes = try await clients.volumes(strandedWithout: Set(leaving))
+      moves.strandedVolumes = try await VolumeReader(clients: clients).losses(without: Set(leaving))
     } catch let failure as Failure where failure.kind.isAccessDenied {
       warnings.append("no permission to list volumes, so stranded local volumes go undetected")
     }

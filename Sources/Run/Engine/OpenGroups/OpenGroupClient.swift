@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Findings
 package import Planner
 package import Spec
 package import Values
@@ -87,14 +88,12 @@ package struct OpenGroupClient: Sendable {
 
   /// Returns the `nodes` whose removal would lose a volume.
   package func nodesWithVolumes(among nodes: [String]) async throws -> Set<String> {
-    guard try await clients.hasLocalVolumes(on: Set(nodes)) else { return [] }
-    var found: Set<String> = []
-    for node in nodes where try await clients.hasLocalVolumes(on: [node]) {
-      found.insert(node)
-    }
+    let local: [NodeVolume] = try await VolumeReader(clients: clients).volumes(onlyOn: Set(nodes))
+      .filter { !$0.isZonal }
+    let found: Set<String> = Set(nodes.filter { node in local.contains { $0.isOnly(on: [node]) } })
     // A volume that only these nodes share blocks the removal of all of them.
     let rest: Set<String> = Set(nodes).subtracting(found)
-    return try await clients.hasLocalVolumes(on: rest) ? Set(nodes) : found
+    return local.contains { $0.isOnly(on: rest) } ? Set(nodes) : found
   }
 
   /// Returns the `nodes` on which a pod of a StatefulSet may run.

@@ -41,7 +41,8 @@ struct AdoptedHosts {
         Failure.blocker(
           nil,
           "the cluster has more nodes: \(others.map { TerminalText.escape($0) }.joined(separator: ", "))",
-          "name their hosts too, or remove nodes that are gone with `kubectl delete node`"
+          "name their hosts too, or remove nodes that are gone with `kubectl delete node`, which "
+            + "strands their local volumes"
         )
       )
     }

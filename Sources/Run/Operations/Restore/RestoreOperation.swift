@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Findings
 import PKI
 package import Planner
 import Spec
@@ -120,7 +121,7 @@ package struct RestoreOperation: Sendable {
       if unfinished?.id != record.id { await proposal.validator.discard(withBinaries: false) }
       throw error
     }
-    await session.events(.note("the data is restored"))
+    await session.events(.note("etcd's data is restored"))
     var agreement: ApprovedChanges = .procedure
     agreement.add(proposal.plan)
     return try await finish(record, Approval(of: agreement, agrees: agrees), verifies: verifies)
@@ -209,6 +210,7 @@ package struct RestoreOperation: Sendable {
     await session.events(.phase("finish the restore"))
     if verifies { try session.state.record(hasPendingChecks: true) }
     if record.phase != .started {
+      try await noteEmptiedVolumes()
       if case .declined = try await apply(.startRestored, verifies: false) { return .declined }
       let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
       _ = try await clients.restartDNS(session.cluster.addons.dns)
@@ -216,17 +218,49 @@ package struct RestoreOperation: Sendable {
     }
     switch try await apply(.finishRestore, verifies: verifies) {
     case .declined: return .declined
-    case .applied(let plan, let checks, let left), .unchanged(let plan, let checks, let left):
+    case .applied(let plan, let checks, var left), .unchanged(let plan, let checks, var left):
+      let volumes: VolumeCheck.Result = try await volumeCheck().run(
+        without: Set(left.failures.keys),
+        emptied: session.state.read().restore?.emptiedVolumes ?? [:]
+      )
+      left.lostVolumes = volumes.lost.map(\.failure)
+      left.leftovers += volumes.unknown.sorted { $0.key < $1.key }.map(\.value)
       // Mark the restore as ended only on full success. Repeating a failed command then resumes it,
-      // instead of restoring again and discarding newer writes.
+      // instead of restoring again and discarding newer writes. No repetition brings a volume back.
       if left.reasons.isEmpty, checks.allSatisfy(\.passed) {
         try session.state.update { $0.restore?.phase = .ended }
+        let hasVolumes: Bool = volumes.lost.isEmpty && volumes.unknown.isEmpty
         await session.events(
-          .note("the data is restored, and the restore of \(record.stamp) is complete")
+          .note(
+            hasVolumes
+              ? "the data is restored, and the restore of \(record.stamp) is complete"
+              : "the restore of \(record.stamp) has ended, and has not brought back any volume"
+          )
         )
       }
       await session.events(.note("members that had data keep it in \(record.previousData)"))
       return .applied(plan, checks: checks, left)
+    }
+  }
+
+  private func volumeCheck() async throws -> VolumeCheck {
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
+    return try VolumeCheck(session.stateReader, clients, limit: .seconds(30))
+  }
+
+  /// Records them before the kubelets start, so that a run that continues this one knows them too.
+  private func noteEmptiedVolumes() async throws {
+    let found: [String: String]
+    do { found = try await volumeCheck().volumesThatStartEmpty() } catch let failure as Failure {
+      // The API server of an interrupted restore may need the next steps to start again.
+      return await session.events(
+        .note("warning: cannot tell whether hostPath volumes start empty: \(failure)")
+      )
+    }
+    guard !found.isEmpty else { return }
+    try session.state.update { record in
+      let earlier: [String: String] = record.restore?.emptiedVolumes ?? [:]
+      record.restore?.emptiedVolumes = earlier.merging(found) { $1 }
     }
   }
 }

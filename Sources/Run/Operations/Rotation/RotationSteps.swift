@@ -171,7 +171,7 @@ struct RotationSteps: Sendable {
       remedy: Remedy(
         """
         put each into the spec, or remove it: run \(.resetDepartedHost(first)), or \
-        stop its kubelet and run `kubectl delete node \(first)`
+        stop its kubelet and run `kubectl delete node \(first)`, which strands its local volumes
         """
       )
     )

@@ -15,7 +15,7 @@ enum MemberGone: Rule {
         "does not answer, and \(removal(of: host, in: evidence))",
         evidence: [host.fault?.what, host.fault?.why].compactMap(\.self),
         remedies: [
-          "if the machine is off, `kubectl delete node \(host.name)` ends the wait",
+          "if the machine is off, \(Remedies.deletion(ofNode: host.name, in: evidence)) ends the wait",
           "if it should run, start it or repair its network",
         ]
       )

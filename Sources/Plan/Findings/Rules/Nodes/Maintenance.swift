@@ -92,7 +92,8 @@ enum MachineWaiting: Rule {
     let remedy: String = "correct the machine or the group's `join`; the machine tries again"
     return found.refusals.map { Finding(.advice, .object(title: $0), $0, remedies: [remedy]) }
       + found.held.sorted { $0.key < $1.key }.map { name, text in
-        let remedy: String = "if the machine is permanently gone, run `kubectl delete node \(name)`"
+        let remedy: String =
+          "if the machine is permanently gone, run \(Remedies.deletion(ofNode: name, in: evidence))"
         return Finding(.advice, .object(title: text), text, remedies: [remedy])
       }
   }

@@ -29,7 +29,8 @@ enum RemovedHostRuns: Rule {
       let isBlocked: Bool = host.state == .blocked
       let removal: String =
         host.state == .forgotten
-        ? "turn the machine off, and run `kubectl delete node \(host.name)` and `kubewright up`"
+        ? "turn the machine off, and run \(Remedies.deletion(ofNode: host.name, in: evidence)) "
+          + "and `kubewright up`"
         : "\(Remedies.up), which wipes it"
       return Finding(
         isBlocked ? .advice : .broken,

@@ -1,0 +1,80 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+import Findings
+import Planner
+import Values
+
+/// Reads the persistent volumes that depend on nodes.
+struct VolumeReader: Sendable {
+  let clients: ClusterClients
+
+  /// Returns them without their pods; it costs one request if there are none.
+  func volumes() async throws -> [NodeVolume] {
+    try await clients.withAnyAPI { api in
+      let objects: [JSONValue] = try await api.skim("/api/v1/persistentvolumes") {
+        NodeVolume($0, among: []) == nil ? nil : $0
+      }.compactMap(\.self)
+      guard !objects.isEmpty else { return [] }
+      let nodes: [JSONValue] = try await api.skim("/api/v1/nodes") { $0["metadata"] ?? .null }
+      return objects.compactMap { NodeVolume($0, among: nodes) }
+    }
+  }
+
+  /// Returns `volumes` in their order, each with its pods.
+  func addingPods(to volumes: [NodeVolume]) async throws -> [NodeVolume] {
+    let pods: [NodePod] = try await Set(volumes.map(\.namespace)).sorted()
+      .concurrentMap(limit: 8) { namespace in
+        try await clients.withAnyAPI { api in
+          try await api.skim("/api/v1/namespaces/\(namespace.percentEncoded)/pods") { NodePod($0) }
+            .filter { !$0.isFinished && !$0.claims.isEmpty }
+        }
+      }.flatMap(\.self)
+    return volumes.map { found in
+      var volume: NodeVolume = found
+      volume.pods = pods.filter { $0.claims.contains(found.claim) }.map {
+        NodeVolume.Pod(name: $0.name, node: $0.isRunning ? $0.node : nil)
+      }
+      return volume
+    }
+  }
+
+  func volumes(onlyOn nodes: Set<String>) async throws -> [NodeVolume] {
+    nodes.isEmpty ? [] : try await volumes().filter { $0.isOnly(on: nodes) }
+  }
+
+  /// Returns a loss for each volume that only the `leaving` nodes can serve.
+  func losses(without leaving: Set<String>) async throws -> [Loss] {
+    try await volumes(onlyOn: leaving).map { volume in
+      Loss(
+        .strandedVolume,
+        "persistentvolume/\(volume.name)",
+        detail: "only \(NameList.of(volume.nodes)) can serve the claim \(volume.claim)"
+          + (volume.path.map { ", from \($0)" } ?? "")
+      )
+    }
+  }
+
+  /// Returns the PVCs whose volumes are only on these nodes.
+  ///
+  /// The result is empty if access is denied, as it may be on EKS.
+  func claims(boundTo nodes: Set<String>) async throws -> Set<String> {
+    do {
+      return Set(try await volumes(onlyOn: nodes).map(\.claim))
+    } catch let failure as Failure where failure.kind.isAccessDenied {
+      return []
+    }
+  }
+}
+
+extension ClusterClients {
+  /// Returns the ready pods that can run only on their cordoned node, and so cannot be rescheduled.
+  func podsNeedingCordonedNodes() async throws -> [NodePod] {
+    let nodes: [String] = try await withAnyAPI { try await $0.nodes() }.filter(\.isCordonedByOthers)
+      .map(\.name)
+    let bound: Set<String> = try await VolumeReader(clients: self).claims(boundTo: Set(nodes))
+    return try await pods(on: nodes).filter {
+      $0.moves && $0.needsNode(bound) && $0.works(at: .now())
+    }
+  }
+}
