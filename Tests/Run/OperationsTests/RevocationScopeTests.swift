@@ -100,6 +100,16 @@ import Values
     #expect(Array(steps.prefix(4)) == wanted)
   }
 
+  @Test func `the holder is locked out before all Secrets are rewritten`() {
+    let steps: [RotationStep] = Self.revocation(of: .controlPlane).steps
+    let wanted: [RotationStep] = [
+      .distrust([.cluster]), .rollOut(.usual), .withdrawAuthorities, .rewriteSecrets,
+      .removeSecretsKey, .rollOut(.usual),
+    ]
+    let end: [RotationStep] = steps.drop { $0 != wanted[0] }.filter(wanted.contains)
+    #expect(end.starts(with: wanted) && steps.count { $0 == .rewriteSecrets } == 1)
+  }
+
   @Test(arguments: [nil, "identityFile", "passphraseFile", "--passphrase-file"])
   func `the plan names the files of a service that it locks out`(file: String?) {
     var service: MaintenanceServiceSpec = MaintenanceServiceSpec()

@@ -131,7 +131,6 @@ struct Revocation: Sendable {
       if !servers.isEmpty { steps += [.rollOut(.usual), .requireOwnServers] }
       steps.append(.restartWorkloads(hasTokens ? .newCAAndTokens : .newCA, isRepair: false))
     case .signing:
-      steps += advance(.secrets, from: .signing, .rewriteSecrets, .removeSecretsKey)
       steps += advance(.tokens, from: .signing, .removeTokenKey)
       steps += advance(.authority(.cluster), from: .trusted, .sign(.cluster))
       steps.append(.rollOut(.toAllWorkers))
@@ -139,9 +138,19 @@ struct Revocation: Sendable {
       steps =
         advance(.authority(.cluster), from: .signing, .distrust([.cluster]))
       steps.append(.rollOut(.usual))
-      // Renew the non-expiring tokens in Secrets last: until now, the revoked party could read
+      // Renew the non-expiring tokens in Secrets late: until now, the revoked party could read
       // them.
       if hasTokens { steps.append(.renewStoredTokens) }
+      // The holder is locked out before the rewrite of all Secrets, which their size or a webhook
+      // can hold up.
+      steps += advance(
+        .secrets,
+        from: .signing,
+        .withdrawAuthorities,
+        .rewriteSecrets,
+        .removeSecretsKey,
+        .rollOut(.usual)
+      )
     }
     return steps
   }
