@@ -18,7 +18,8 @@ package enum MemberScripts {
     Digest(of: member.ssh?.hostKey ?? "").hex
   }
 
-  private static let endPods: String = Shell.library(PackageResources.end_pods_sh)
+  private static let endPods: String =
+    Footprint.podUIDs + "\n" + Shell.library(PackageResources.end_pods_sh)
 
   /// Stops the kubelet for good, and fails unless all pods have ended.
   package static let retire: String = """

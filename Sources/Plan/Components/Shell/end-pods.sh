@@ -2,7 +2,16 @@
 # SPDX-License-Identifier: Apache-2.0
 # Ends all pods of a node whose kubelet has stopped.
 
-pod_processes() { find /sys/fs/cgroup/ -path '*/kubepods*' -name cgroup.procs -exec cat {} + 2>/dev/null | sort -u; }
+# processes_in OPTION PATTERNS: prints the processes of the cgroups of pods that grep selects.
+processes_in() {
+  find /sys/fs/cgroup/ -path '*/kubepods*' -name cgroup.procs | grep "$1" "$2" | while read -r file; do cat "$file"; done | sort -u
+} 2>/dev/null
+
+# pod_processes: another Kubernetes on this host has cgroups named kubepods too.
+pod_processes() {
+  uids=$(pod_uids)
+  [ -z "$uids" ] || processes_in -F "$uids"
+}
 
 # end_pods: succeeds only if no pod runs any more, and their data is written. Pods get 20 seconds to end.
 end_pods() {
@@ -20,5 +29,7 @@ end_pods() {
     sleep 1
     seconds=$((seconds + 1))
   done
+  # These may be pods whose directories are lost. A cluster in a container has its kubepods further down.
+  [ -z "$(processes_in -E '^/sys/fs/cgroup/([a-z_,]+/)?kubepods')" ] || return 1
   sync
 }

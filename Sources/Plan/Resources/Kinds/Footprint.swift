@@ -194,7 +194,7 @@ extension Footprint: HostResource {
 
   package static let functions =
     Directory.functions + ContainerImage.dockerFunctions
-    + [VPCCNI.functions, Unit.proxyRules, containerdUsers]
+    + [VPCCNI.functions, Unit.proxyRules, containerdUsers, podUIDs]
     + [
       PackageResources.footprints_sh, PackageResources.node_remains_sh,
       PackageResources.pod_data_sh, PackageResources.pod_networks_sh,
@@ -202,4 +202,7 @@ extension Footprint: HostResource {
 
   /// The shell functions that find other users of containerd, and change nothing.
   package static let containerdUsers: String = Shell.library(PackageResources.containerd_users_sh)
+
+  /// The shell function that prints the UIDs of the kubelet's pods.
+  package static let podUIDs: String = Shell.library(PackageResources.pod_uids_sh)
 }

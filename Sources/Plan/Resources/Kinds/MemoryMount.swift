@@ -82,7 +82,7 @@ extension MemoryMount: HostResource {
 
   package static let functions =
     Directory.functions + ContainerImage.dockerFunctions + [
-      Shell.library(PackageResources.footprints_sh), observing,
+      Footprint.podUIDs, Shell.library(PackageResources.footprints_sh), observing,
       Shell.library(PackageResources.memory_mounts_sh),
     ]
 }

@@ -5,8 +5,7 @@
 # kill_pods: kills the shims of containerd's namespace k8s.io, and all processes of pods.
 kill_pods() {
   tries=20 sandboxes=" $(pod_sandboxes | tr '\n' ' ')"
-  # The cgroup driver systemd writes a UID with underscores.
-  uids=$(printf '%s\n' /var/lib/kubelet/pods/* | grep -Eo '[0-9a-f-]{32,}$' | sed 'p;y/-/_/')
+  uids=$(pod_uids)
   while pod_processes; do
     # shellcheck disable=SC2086 # a list of processes
     kill -9 $doomed 2>/dev/null
