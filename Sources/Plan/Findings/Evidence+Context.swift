@@ -13,7 +13,7 @@ extension Evidence {
   }
 
   /// Whether nothing is broken, and no service is starting.
-  package var isCalm: Bool { !faults.contains { $0.isOutage || $0.isPassing } }
+  package var isCalm: Bool { !faults.contains { $0.severity == .broken || $0.isPassing } }
 
   private func suspects(of finding: Finding) -> [String] {
     if let host = finding.host ?? finding.cause?.host { return [host] }

@@ -4,8 +4,10 @@ import Values
 
 /// Something that is wrong with a cluster.
 package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible {
-  package enum Severity: String, Sendable, Encodable {
+  package enum Severity: String, Sendable, Encodable, CaseIterable {
     case broken
+    /// The cluster works, but a protection that its users rely on has no effect.
+    case unsafe
     /// The cluster works, but somebody should act.
     case advice
   }
@@ -77,9 +79,6 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
     [MaintenanceStopped.name, UserDataOutdated.name].contains(rule)
   }
 
-  /// Whether something has stopped working, unlike a protection that is missing.
-  package var isOutage: Bool { severity == .broken && rule != PolicyUnenforced.name }
-
   package var isAboutAnotherRun: Bool { rule == Evidence.runningRule }
 
   package var title: String { (host.map { "\($0): " } ?? "") + what }
@@ -94,6 +93,9 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
 extension [Finding] {
   package var isBroken: Bool { contains { $0.severity == .broken } }
 
+  /// Whether `status` fails.
+  package var failsStatus: Bool { contains { $0.severity != .advice } }
+
   /// The findings as text, each preceded by an empty line.
   package var text: String { map { "\n\($0)\n" }.joined() }
 
@@ -104,9 +106,10 @@ extension [Finding] {
   /// nothing is broken.
   package func explaining(_ error: String) -> Self {
     let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name, HostDrift.name]
-    let causes = filter { !undone.contains($0.rule) && $0.rule != PolicyUnenforced.name }
+    let causes = filter { !undone.contains($0.rule) }
     let isBroken: Bool = causes.filter { $0.rule != ChecksFail.name }.isBroken
-    return causes.filter { $0.severity == .broken || !isBroken }.compactMap { finding in
+    let severities: [Finding.Severity] = isBroken ? [.broken] : [.broken, .advice]
+    return causes.filter { severities.contains($0.severity) }.compactMap { finding in
       var finding = finding
       if finding.evidence.allSatisfy({ error.contains($0) }) { finding.evidence = [] }
       let isNew = !([finding.what] + finding.remedies).allSatisfy { error.contains($0) }

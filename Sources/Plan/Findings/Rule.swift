@@ -92,6 +92,7 @@ extension Evidence {
         shown.append(finding)
       }
     }
-    return shown.filter { $0.severity == .broken } + shown.filter { $0.severity == .advice }
+    return Finding.Severity.allCases.flatMap { severity in shown.filter { $0.severity == severity }
+    }
   }
 }

@@ -110,7 +110,7 @@ package struct VerifyOperation: Sendable {
 
   /// Records failed checks for `status`; `hosts` maps each node to its host's name.
   private func record(_ checks: [Check], hosts: [String: String], skipped: Set<String>) {
-    let failed: [Check] = checks.outages(in: session.cluster)
+    let failed: [Check] = checks.filter(\.isBroken)
     guard !failed.isEmpty else {
       // Checks that skipped a host prove nothing about that host.
       guard session.state.failedChecks?.host.map(skipped.contains) != true else { return }
@@ -141,13 +141,5 @@ package struct VerifyOperation: Sendable {
     } catch let failure as Failure {
       return [failed(failure)]
     }
-  }
-}
-
-extension [Check] {
-  /// Returns the failed checks, except that of policies without an engine, which `status` finds
-  /// itself.
-  func outages(in cluster: ClusterSpec) -> [Check] {
-    filter { !$0.passed && !($0.area == "policy" && cluster.network.ignoresPolicies) }
   }
 }

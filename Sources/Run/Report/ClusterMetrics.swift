@@ -77,8 +77,8 @@ package struct ClusterMetrics {
     }
     add(
       "broken",
-      "Whether any finding means that something is broken.",
-      [([:], findings.isBroken ? 1 : 0)]
+      "Whether any finding means that something is broken or unsafe.",
+      [([:], findings.failsStatus ? 1 : 0)]
     )
     add(
       "findings",

@@ -15,6 +15,10 @@ package struct Check: Sendable, Equatable, Codable {
   package var detail: String
   /// The nodes involved in the check.
   package var nodes: [String] = []
+  /// Whether the check failed only because a protection has no effect, which `status` finds itself.
+  package var isUnsafe: Bool = false
+
+  package var isBroken: Bool { !passed && !isUnsafe }
 
   private enum CodingKeys: CodingKey { case area, subject, passed, detail }
 

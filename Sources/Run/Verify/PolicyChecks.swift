@@ -86,13 +86,18 @@ struct PolicyChecks: Sendable {
       )
     }
     if cluster.needsPodNetwork { try await TestNetworkPolicy(pods: pods).excludeServers() }
-    return try await report(awaiting: .enforced, retries, atLeast: timeout)
-      .checks(
-        from: node,
-        userPolicies: userPolicies,
-        engineCommand: engineCommand,
-        isForeign: cluster.network.cni == .none && !cluster.isEKS
-      )
+    let after: PolicyReport = try await report(awaiting: .enforced, retries, atLeast: timeout)
+    if cluster.network.ignoresPolicies {
+      try await pods.clients.withAnyAPI {
+        try await OwnPolicyEngine(api: $0).record(works: after.isEverywhere(.enforced))
+      }
+    }
+    return after.checks(
+      from: node,
+      userPolicies: userPolicies,
+      engineCommand: engineCommand,
+      isForeign: cluster.network.cni == .none && !cluster.isEKS
+    )
   }
 
   /// Admits only the client with the role `admitted` to the test servers.

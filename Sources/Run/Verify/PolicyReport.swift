@@ -75,7 +75,9 @@ struct PolicyReport: Sendable {
           ? "warning: \(idle)"
           : "\(idle): with bridge or flannel, set network.policy to kube-router (docs/pod-networks.md)"
       let passed: Bool = userPolicies == 0 || isForeign
-      return [Check(area: "policy", subject: "NetworkPolicy", passed: passed, detail: detail)]
+      var check = Check(area: "policy", subject: "NetworkPolicy", passed: passed, detail: detail)
+      check.isUnsafe = !passed
+      return [check]
     }
     let remedy = engineCommand.map { "; run `kubewright up`, and see `\($0)`" } ?? ""
     return nodes.map { node in

@@ -17,7 +17,7 @@ kubectl() { "$programs/kubectl" --kubeconfig "$pki/../admin.conf" --cache-dir "$
 diagnosis() {
   kubewright status --findings -o json >"$work/all.json" && exit_code=0 || exit_code=$?
   jq -c 'map(select(.severity == "broken" or (.rule != "disk-full" and .rule != "etcd-slow")))' "$work/all.json" \
-    | tee "$work/findings.json" | satisfies "($1) and $exit_code == if any(.severity == \"broken\") then 1 else 0 end"
+    | tee "$work/findings.json" | satisfies "($1) and $exit_code == if any(.severity != \"advice\") then 1 else 0 end"
 }
 
 # soon FILTER: likewise, within three minutes.

@@ -5,12 +5,11 @@ import Testing
 @testable import Findings
 
 struct PolicyUnenforcedTests {
-  @Test func itIsBrokenButStopsNoPatchAndExplainsNoFailure() {
+  @Test func itFailsStatusButIsNoOutageAndExplainsNoFailure() {
     var fixture = ClusterFixture()
     fixture.api?.unenforcedPolicies = ["shop/deny"]
     let findings: [Finding] = fixture.findings
-    #expect(findings.isBroken)
-    #expect(findings.map(\.isOutage) == [false])
+    #expect(findings.failsStatus && !findings.isBroken && fixture.evidence.isCalm)
     #expect(findings.explaining("an error").isEmpty)
     #expect(findings.text.contains("shop/deny"))
   }

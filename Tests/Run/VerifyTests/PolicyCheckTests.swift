@@ -44,10 +44,9 @@ import Values
     ),
   ])
   func unenforcedPoliciesFail(userPolicies: Int, passed: Bool, detail: String) {
-    #expect(
-      checks(admitted: Self.open, other: Self.open, userPolicies: userPolicies)
-        == [Check(area: "policy", subject: "NetworkPolicy", passed: passed, detail: detail)]
-    )
+    var expected = Check(area: "policy", subject: "NetworkPolicy", passed: passed, detail: detail)
+    expected.isUnsafe = !passed
+    #expect(checks(admitted: Self.open, other: Self.open, userPolicies: userPolicies) == [expected])
   }
 
   @Test(arguments: [

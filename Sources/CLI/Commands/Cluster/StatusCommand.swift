@@ -87,7 +87,7 @@ struct StatusCommand: ConsoleCommand {
         for note in notes where !onlyFindings { await console.say(note) }
         guard watch else {
           let works: Bool = hosts.allSatisfy { $0.isHealthy || $0.isGone }
-          guard onlyFindings || works, !findings.isBroken else { throw ExitCode(1) }
+          guard onlyFindings || works, !findings.failsStatus else { throw ExitCode(1) }
           return
         }
         try await Task.sleep(for: .seconds(5))

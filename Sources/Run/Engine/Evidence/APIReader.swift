@@ -146,14 +146,16 @@ struct APIReader: Sendable {
     return reading
   }
 
-  /// Returns the users' policies, if the pod network is known not to enforce them.
+  /// Returns the users' policies, unless the pod network or a user's engine enforces them.
   private func unenforcedPolicies() async throws -> [String] {
     guard clients.cluster.network.ignoresPolicies else { return [] }
     let names: [String] = try await api.skim("/apis/networking.k8s.io/v1/networkpolicies") {
       let metadata: JSONValue? = $0["metadata"]
       return "\(metadata?["namespace"]?.string ?? "")/\(metadata?["name"]?.string ?? "")"
     }
-    return names.filter { !$0.hasPrefix("kubewright-verify-") }
+    let policies: [String] = names.filter { !$0.hasPrefix("kubewright-verify-") }
+    guard !policies.isEmpty else { return [] }
+    return try await OwnPolicyEngine(api: api).works() ? [] : policies
   }
 
   /// Runs a read whose failure or timeout must not abort the diagnosis.

@@ -125,10 +125,10 @@ package struct PatchOperation: Sendable {
 
   private var specDigest: Digest { Digest(of: session.specText ?? "") }
 
-  /// Returns the first outage, ignoring those about members and about the service itself.
+  /// Returns the first broken finding, ignoring those about members and about the service itself.
   private func fault(in findings: [Finding]) -> String? {
     findings.first {
-      $0.isOutage && !$0.isAboutMaintenance
+      $0.severity == .broken && !$0.isAboutMaintenance
         && !session.cluster.kind(of: $0.host).isDisposable
     }?.title
   }
@@ -257,7 +257,7 @@ package struct PatchOperation: Sendable {
       let skipped: [Failure] = cluster.listedHosts.compactMap { left.failures[$0.name] }
       guard skipped.isEmpty || !problems.isEmpty else { throw Failures(skipped) }
       problems +=
-        left.blockers + checks.outages(in: cluster).map { "\($0.subject): \($0.detail)" }
+        left.blockers + checks.filter(\.isBroken).map { "\($0.subject): \($0.detail)" }
     case .declined: break
     }
     try await finish(problems, "the upgrade to \(release)")

@@ -14,13 +14,16 @@ enum PolicyUnenforced: Rule {
       blocker == nil ? "set network.policy to kube-router, and apply the spec" : nil
     return [
       Finding(
-        .broken,
+        .unsafe,
         .object(title: name),
         "nothing enforces NetworkPolicy, so the pods that it selects accept all traffic",
         evidence: ["the cluster has the NetworkPolicy \(policies.brief)", blocker].compactMap {
           $0
         },
-        remedies: [engine, "delete the NetworkPolicy objects, if their pods need no protection"]
+        remedies: [
+          engine, "if you run an engine of your own, run `kubewright verify` to confirm it",
+          "delete the NetworkPolicy objects, if their pods need no protection",
+        ]
       )
     ]
   }
