@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Facts
 import PKI
 import Resources
 import Spec
@@ -46,12 +47,14 @@ package enum KubeRouter: Component {
     let reason = "The host's firewall applies to its own pods, despite kube-router."
     let path = "/usr/local/libexec/kubewright-router-input"
     let tools: [String] = network.byFamily.map { $0.isIPv6 ? "ip6tables" : "iptables" }
+    let arguments: [String] = [String(context.cluster.controlPlane.port)] + tools
+    let stop: String = ([path, "stop"] + arguments).joined(separator: " ")
     let unit = UnitFile(
       name: inputUnit,
       description: "The host's firewall for packets that kube-router allows",
       after: [PodRoutes.unit],
-      command: [path] + tools,
-      service: UnitFile.alwaysRestarted
+      command: [path, context.facts.filtersInput ? "guard" : "watch"] + arguments,
+      service: UnitFile.alwaysRestarted + [("ExecStopPost", stop)]
     )
     let text = String(decoding: PackageResources.router_input_sh, as: UTF8.self)
     let files: [Resource] = [
