@@ -45,6 +45,26 @@ import Values
     }
   }
 
+  @Test(arguments: [("iptable_mangle", true), ("ip6table_mangle", false)])
+  func protectionsNeedTheTableMangle(module: String, isNeeded: Bool) {
+    var facts = HostFacts(hostname: "a")
+    facts.lacksForProxy = [module]
+    var cluster = SpecExample.spec(hosts: [
+      HostSpec(name: "a", ssh: nil, nodeIP: IPAddress(raw: 0xC000_020B), roles: Set(Role.allCases))
+    ])
+    func isRefused() -> Bool {
+      Preflight.faults(cluster: cluster, facts: ["a": facts]).contains {
+        $0.what.contains("mangle")
+      }
+    }
+    #expect(isRefused() == isNeeded)
+    cluster.network.policy = .none
+    cluster.network.hasPodFirewall = false
+    #expect(isRefused() == isNeeded)
+    cluster.network.allowsCloudMetadata = true
+    #expect(!isRefused())
+  }
+
   @Test(arguments: [
     (20, CNIType.bridge, ProxyMode.iptables, true), (21, .flannel, .ipvs, false),
     (21, .none, .iptables, true), (21, .bridge, .userspace, true),

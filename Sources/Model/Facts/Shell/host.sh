@@ -299,6 +299,11 @@ proxy_modes() {
   for name in ip_set wireguard; do
     [ -d "/sys/module/$name" ] || modprobe -n -q "$name" 2>/dev/null || echo "lacks $name"
   done
+  # A question about the table would load its module, so iptables is asked only if there is none to load.
+  for name in iptable ip6table; do
+    modprobe -n -q "${name}_mangle" 2>/dev/null && continue
+    case $("${name}s" -t mangle -S OUTPUT 2>&1) in *'Table does not exist'*) echo "lacks ${name}_mangle" ;; esac
+  done
 }
 
 # managed_instance: prints the ID and the region by which AWS Systems Manager knows the host.

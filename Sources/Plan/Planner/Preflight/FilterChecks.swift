@@ -18,10 +18,33 @@ enum FilterChecks {
     in cluster: ClusterSpec,
     facts: HostFacts
   ) -> [Failure] {
-    firewalldFaults(of: host, facts: facts)
+    firewalldFaults(of: host, facts: facts) + mangleFaults(of: host, in: cluster, facts: facts)
       + (facts.filterChains ?? []).compactMap { chain in
         fault(of: chain, host, in: cluster)
       }
+  }
+
+  /// Returns an error if a worker's kernel lacks the table for the rules that protect pods.
+  private static func mangleFaults(of host: HostSpec, in cluster: ClusterSpec, facts: HostFacts)
+    -> [Failure]
+  {
+    let modules: [String] = cluster.network.podCIDRs.all.map {
+      $0.family == .ipv6 ? "ip6table_mangle" : "iptable_mangle"
+    }
+    let settings: [String] = cluster.settingsWithoutMangle(for: host, facts)
+    guard !settings.isEmpty, !facts.awaitsExtraModules,
+      let module = modules.first(where: facts.lacksForProxy.contains)
+    else { return [] }
+    return [
+      Failure(
+        .preflight,
+        host: host.name,
+        "its kernel lacks the iptables table mangle",
+        why: "the rules that protect pods are in that table",
+        remedy: "install the kernel module \(module), or accept the risk and set "
+          + settings.map { "`\($0)`" }.joined(separator: " and ")
+      )
+    ]
   }
 
   private static func firewalldFaults(of host: HostSpec, facts: HostFacts) -> [Failure] {
