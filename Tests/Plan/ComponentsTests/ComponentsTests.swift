@@ -264,10 +264,9 @@ import Values
     fixture.cluster.network.cni = .none
     let resources = try fixture.resources("alpha")
     #expect(!resources.contains { $0.resource.id.name.contains("cni") })
-    // Workers forward all traffic, except to a cloud's metadata.
     let script = resources.text("/usr/local/libexec/kubewright-network")
-    #expect(script.contains("iptables -w -P FORWARD ACCEPT"))
-    #expect(!script.contains("\nKUBEWRIGHT-PODS ") && !script.contains("start_filters"))
+    #expect(script.contains("\nKUBEWRIGHT-FORWARD -s 10.244.0.0/16 -j ACCEPT\n"))
+    #expect(!script.contains("MASQUERADE"))
     let others = try fixture.resources("beta").map(\.resource.id.name)
     #expect(!others.contains { $0.contains("kubewright-") && !$0.contains("kubewright-etcd-") })
   }

@@ -63,9 +63,20 @@ import Values
       #expect(policy.split(separator: "\n").count { $0.hasPrefix("  <port ") } == opened.count)
       let pods = resources.text("/etc/firewalld/policies/kubewright-pods.xml")
       #expect(pods.isEmpty == (host == "beta"))
-      #expect(pods.contains("target=\"ACCEPT\"") == (cni == .none && host != "beta"))
+      #expect(!pods.contains("target=\"ACCEPT\""))
+      #expect(pods.contains("<source address=\"10.244.0.0/16\"/><accept/>") == (host != "beta"))
       #expect(pods.contains("<masquerade/>") == (cni == .bridge && host != "beta"))
     }
+  }
+
+  @Test(arguments: [0, 1], [true, false])
+  func onlyWithoutThePodFirewallAllIsForwarded(_ index: Int, hasPodFirewall: Bool) throws {
+    var fixture = Self.fixture(Self.hosts[index].facts)
+    fixture.cluster.network.cni = .calico
+    fixture.cluster.network.hasPodFirewall = hasPodFirewall
+    let text = try Firewalld.resources(fixture.context("gamma")).map(GoldenTests.describe).joined()
+    let all: String = index == 0 ? "FORWARD 0 -m comment" : "target=\"ACCEPT\""
+    #expect(text.contains(all) == !hasPodFirewall)
   }
 
   @Test(arguments: [0, 1]) func rulesAreForBothFamilies(_ index: Int) throws {

@@ -13,7 +13,7 @@ import Values
 /// namespace of its own.
 @Suite(.needsRoot) struct ForwardPolicyTests {
   @Test(
-    "all that is forwarded passes, and stopping puts back what was",
+    "without the pod firewall, all that is forwarded passes, and stopping puts back what was",
     arguments: [
       ("DROP", "ACCEPT"), ("ACCEPT", "DROP"),
     ]
@@ -21,6 +21,7 @@ import Values
   func policy(_ before: String, _ changed: String) async throws {
     var fixture = Fixture()
     fixture.cluster.network.cni = .none
+    fixture.cluster.network.hasPodFirewall = false
     let script = try fixture.resources("gamma").text("/usr/local/libexec/kubewright-network")
     let sandbox = try await Sandbox()
     try sandbox.write(script, to: "/network", mode: 0o755)

@@ -1,13 +1,15 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Components
-import Facts
 import Resources
 import Spec
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import Facts
 
 /// Real connections through the worker gamma, between the network namespaces of a pod and a neighbour.
 ///
@@ -43,7 +45,7 @@ import Values
         ip addr add $4/24 dev eth0; ip addr add $5/64 dev eth0
         ip route add default via $2; ip route add default via $3"
     }
-    attach cni0 10.244.7.1 fd00:10:244:7::1 10.244.7.2 fd00:10:244:7::2
+    attach $link 10.244.7.1 fd00:10:244:7::1 10.244.7.2 fd00:10:244:7::2
     pod=$!
     attach out 10.0.0.13 fd00:1::3 10.0.0.99 fd00:1::99
     far=$!
@@ -57,8 +59,6 @@ import Values
     iptables -t nat -A PREROUTING -d 10.96.0.7 -j DNAT --to 10.244.7.2
     iptables -t nat -A PREROUTING -d 10.0.0.13 -p tcp --dport 30080 -j DNAT --to 10.244.7.2
     script=/usr/local/libexec/kubewright-network
-    $script start; $script start; $script check >&2
-    iptables -I FORWARD -j ACCEPT
     # try NAMESPACE ADDRESS PORT
     try() {
       nsenter -t $1 -n timeout 4 bash -c ": </dev/tcp/$2/$3" 2>&1 | grep -q refused && echo open || echo closed
@@ -70,20 +70,36 @@ import Values
     }
     """
 
+  private static let open: String =
+    "$script start; $script start; $script check >&2; iptables -I FORWARD -j ACCEPT"
+
+  /// Starts the script on a host that forwards nothing, and has a second network with 10.7.0.2.
+  private static let closed: String = """
+    attach inner 10.7.0.1 fd00:7::1 10.7.0.2 fd00:7::2
+    iptables -P FORWARD DROP
+    $script start; $script start
+    """
+
   /// Returns the words that `commands` print.
   ///
-  /// `/next` is the network script of `next`.
-  private func run(_ commands: String, next: Fixture? = nil) async throws -> String {
+  /// `/next` is the network script of `next`. `start` runs before `commands`.
+  private func run(_ commands: String, next: Fixture? = nil, start: String = Self.open)
+    async throws -> String
+  {
     let sandbox = try await Sandbox()
-    for file in try fixture.resources("gamma").files where file.path.contains("/libexec/") {
+    let (host, link): (String, String) =
+      fixture.cluster.isEKS ? ("worker", "eni0") : ("gamma", "cni0")
+    // Only `next` may have the list of nodes.
+    let files: [File] = try (next?.resources(host).files ?? []) + fixture.resources(host).files
+    for file in files where file.path.contains("/libexec/") {
       let text = String(decoding: file.bytes, as: UTF8.self)
       try sandbox.write(text, to: String(file.path.dropFirst("/usr".count)), mode: 0o755)
     }
     if let next {
-      let text: String = try next.resources("gamma").text(PodRoutes.scriptPath)
+      let text: String = try next.resources(host).text(PodRoutes.scriptPath)
       try sandbox.write(text, to: "/next", mode: 0o755)
     }
-    let result = try await sandbox.run("\(Self.network)\n\(commands)\n")
+    let result = try await sandbox.run("link=\(link)\n\(Self.network)\n\(start)\n\(commands)\n")
     #expect(result.exitCode == 0, "\(result.error)")
     return result.output.split(separator: "\n").joined(separator: " ")
   }
@@ -151,6 +167,50 @@ import Values
     #expect(output == "1")
   }
 
+  @Test(arguments: [CNIType.none, .calico, .cilium])
+  mutating func aClosedHostForwardsOnlyForPods(cni: CNIType) async throws {
+    fixture.cluster.network.cni = cni
+    let output = try await run(
+      """
+      $script check
+      try $far 10.7.0.2 80; try $far 10.244.7.2 80; try $far 10.96.0.7 80
+      try $pod 10.7.0.2 80; try $far 10.0.0.13 30080; from 10.0.0.12 10.0.0.13 10.244.7.2
+      """,
+      start: Self.closed
+    )
+    #expect(output == "closed closed closed open open open")
+  }
+
+  /// firewalld's own table is missing here, because it accepts all forwarded packets on EKS.
+  @Test(arguments: [false, true])
+  mutating func onEKSTheVPCReachesPodsAndNothingElse(hasFirewalld: Bool) async throws {
+    fixture = Fixture.eks(Minor(1, 34))
+    if hasFirewalld { fixture.facts.firewalld = FirewalldFacts(version: "1.3.4") }
+    let output = try await run(
+      "$script check; try $far 10.7.0.2 80; try $far 10.244.7.2 80; try $pod 10.7.0.2 80",
+      start: hasFirewalld ? Self.closed.replacing("DROP", with: "ACCEPT") : Self.closed
+    )
+    #expect(output == "closed open open")
+  }
+
+  @Test mutating func thePodFirewallRestoresThePolicyAndOverridesNoRule() async throws {
+    fixture.cluster.network.cni = .none
+    let next: Fixture = fixture
+    fixture.cluster.network.hasPodFirewall = false
+    let output = try await run(
+      """
+      try $far 10.7.0.2 80
+      /next start; try $far 10.7.0.2 80; try $pod 10.7.0.2 80
+      iptables -A FORWARD -p tcp --dport 81 -j DROP
+      /next mend >&2; /next check; try $pod 10.7.0.2 81
+      /next stop; iptables -S FORWARD | grep -v 81
+      """,
+      next: next,
+      start: Self.closed
+    )
+    #expect(output == "open closed open closed -P FORWARD DROP")
+  }
+
   /// The chains are those of kube-router v2.11.1, for a pod whose policy forbids the port 82.
   @Test mutating func theHostsFirewallAndPoliciesBothApplyWithKubeRouter() async throws {
     fixture.cluster.network.policy = .kubeRouter
@@ -168,12 +228,19 @@ import Values
       iptables -I INPUT -j KUBE-ROUTER-INPUT
       iptables -A INPUT -p tcp --dport 81 -j DROP
       try $pod 10.0.0.13 81
-      /usr/local/libexec/kubewright-router-input ip6tables iptables >/dev/null 2>&1 &
-      timeout 60 sh -c 'until iptables -S KUBE-NWPLCY-TAIL | grep -q LOCAL; do sleep 0.2; done'
+      input=/usr/local/libexec/kubewright-router-input
+      $input guard 6443 ip6tables iptables >/dev/null 2>&1 &
+      timeout 60 sh -c 'until iptables -t security -S | grep -q "! -p tcp"; do sleep 0.2; done'
+      kill $!
       for port in 80 81 82; do try $pod 10.0.0.13 $port; done
+      # kube-router starts again.
+      iptables -R KUBE-NWPLCY-TAIL 1 $accept
+      for port in 81 6443; do try $pod 10.0.0.13 $port; done
+      $input stop 6443 ip6tables iptables
+      try $pod 10.0.0.13 81
       """
     )
-    #expect(output == "open open closed closed")
+    #expect(output == "open open closed closed closed open open")
   }
 }
 
@@ -188,7 +255,7 @@ struct PodFirewallScopeTests {
 
   @Test(arguments: [
     (CNIType.calico, ProxyMode.iptables, true), (.cilium, .iptables, true), (.cilium, .none, false),
-    (.none, .iptables, false),
+    (.none, .iptables, true), (.none, .none, false),
   ])
   func podNetworks(cni: CNIType, proxy: ProxyMode, isLimited: Bool) throws {
     var fixture = Fixture(KubernetesVersion(1, 34, 3))

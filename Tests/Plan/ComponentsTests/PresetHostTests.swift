@@ -20,10 +20,7 @@ struct PresetHostTests {
     let changed: [String] = after.files.filter { before.file($0.path)?.bytes != $0.bytes }.map(
       \.path
     )
-    let expected: Set<String> = [
-      "/usr/local/libexec/kubewright-network", "/usr/local/libexec/kubewright-nodes",
-    ]
-    #expect(Set(changed) == expected)
+    #expect(changed == ["/usr/local/libexec/kubewright-network"])
     let paths = after.flatMap { item -> [String] in
       guard case .footprint(let footprint) = item.resource else { return [] }
       return footprint.networkPaths

@@ -38,6 +38,7 @@ import Values
   func restartsOnlyAfterAFailedFirstSync(minor: Int, metrics: String, restarts: Bool) async throws {
     var fixture = Fixture(KubernetesVersion(1, minor, 3))
     fixture.cluster.network.cni = .none
+    fixture.cluster.network.hasPodFirewall = false
     let sandbox = try await Sandbox()
     let script = try fixture.resources("gamma").text(PodRoutes.scriptPath)
     try sandbox.write(script, to: "/network", mode: 0o755)

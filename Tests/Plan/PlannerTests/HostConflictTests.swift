@@ -147,7 +147,11 @@ import Values
     let other = try #require(CIDR("10.200.0.0/16"))
     try Self.expect(.nothing, Self.address) { $0.network.podCIDR = other }
     try Self.expect(.nothing, "drops-forwarded")
-    try Self.expect(.warns("FORWARD to ACCEPT"), "drops-forwarded") { $0.network.cni = .none }
+    try Self.expect(.nothing, "drops-forwarded") { $0.network.cni = .none }
+    try Self.expect(.warns("FORWARD to ACCEPT"), "drops-forwarded") {
+      $0.network.cni = .none
+      $0.network.hasPodFirewall = false
+    }
     try Self.expect(.nothing, Self.bridge) { $0.network.cni = .none }
     try Self.expect(.warns("87-a.conf"), "cni-file 87-a.conf") { $0.network.cni = .none }
     try Self.expect(.nothing, Self.local) { $0.addons.dns.type = DNSType.none }

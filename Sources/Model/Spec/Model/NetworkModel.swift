@@ -62,7 +62,8 @@ enum NetworkModel {
     },
     .defaulted("podFirewall", \.network.hasPodFirewall, .bool, change: .applied) {
       "Whether only pods, nodes and `trustedSources` may connect to the addresses of pods and to "
-        + "cluster IPs. Published ports stay open."
+        + "cluster IPs. Published ports stay open. Without it, workers with a preset or your own pod "
+        + "network, and those of EKS, forward all traffic."
     },
     .defaulted("allowCloudMetadata", \.network.allowsCloudMetadata, .bool, change: .applied) {
       "Whether pods may reach a cloud's metadata service, which has the node's credentials and "

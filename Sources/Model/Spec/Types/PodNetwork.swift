@@ -112,9 +112,9 @@ extension CNIType {
 extension ClusterSpec {
   /// Whether workers admit only the cluster to pods and cluster IPs.
   ///
-  /// The addresses of pods are unknown in a user's pod network. Without kube-proxy, the pod network
-  /// may translate published ports before iptables sees their packets.
+  /// On EKS, load balancers and other machines of the VPC connect to pods. Without kube-proxy, the
+  /// pod network may translate published ports before iptables sees their packets.
   package var limitsPodSources: Bool {
-    network.hasPodFirewall && !isEKS && network.cni != .none && network.proxyMode != .none
+    network.hasPodFirewall && !isEKS && network.proxyMode != .none
   }
 }

@@ -13,10 +13,8 @@ package enum SafeDefault: String, Sendable, CaseIterable, Codable {
   case podFirewall = "network.podFirewall"
   case cloudMetadata = "network.allowCloudMetadata"
 
-  /// Whether `cluster` has the protection, which some pod networks cannot give.
-  package func protects(_ cluster: ClusterSpec) -> Bool {
-    self == .podFirewall ? cluster.limitsPodSources : !row.hasKeptValue(cluster)
-  }
+  /// Whether `cluster` has the protection.
+  package func protects(_ cluster: ClusterSpec) -> Bool { !row.hasKeptValue(cluster) }
 
   fileprivate var row: SafeDefaultRow {
     switch self {
@@ -42,7 +40,7 @@ package enum SafeDefault: String, Sendable, CaseIterable, Codable {
         safe: { _ in true },
         kept: false,
         words: (safe: "true", kept: "false"),
-        risk: "other machines in the nodes' networks reach all pods and cluster IPs"
+        risk: "workers forward the packets of other machines, such as to pods and cluster IPs"
       )
     case .cloudMetadata:
       return SafeDefaultRow(

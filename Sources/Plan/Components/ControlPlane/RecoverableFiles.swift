@@ -127,7 +127,8 @@ package struct RecoverableFiles: Sendable {
       return flag("admission-control-config-file", in: Self.serverUnit) != nil
         || plugins.contains("PodSecurityPolicy")
     case .policy: return files[Self.routerUnit] != nil
-    case .podFirewall: return script.contains("\nKUBEWRIGHT-PODS -")
+    case .podFirewall:
+      return script.contains("\nKUBEWRIGHT-PODS -") || script.contains("\nKUBEWRIGHT-FORWARD -")
     case .cloudMetadata: return script.contains("\nKUBEWRIGHT-METADATA -")
     }
   }

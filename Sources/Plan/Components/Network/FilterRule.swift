@@ -17,24 +17,27 @@ struct FilterRule {
 
   /// The original destination of a connection that kube-proxy has redirected.
   enum Redirection {
+    case any
     case to(CIDR)
     case at(ClosedRange<Int>)
   }
 
   var source: CIDR?
-  /// The incoming interface; never set in firewalld rules.
+  /// The incoming interface; never set in rich rules.
   var interface: String?
-  /// The outgoing interface; never set in firewalld rules.
+  /// The outgoing interface; never set in rich rules.
   var exit: String?
   var destination: CIDR?
-  /// The destinations that the rule excludes; never set in firewalld rules.
+  /// The destinations that the rule excludes; never set in rich rules.
   var spared: CIDR?
   var port: OpenPort?
   /// Whether the rule matches keepalived's VRRP packets, which have no port.
   var isVRRP = false
-  /// Whether the rule matches replies to the host's own connections; never set in firewalld rules.
+  /// Whether the rule matches replies to the host's own connections; never set in rich rules.
   var isReply: Bool = false
-  /// The original destination to match; never set in firewalld rules.
+  /// Whether the rule matches the later packets of all connections; never set in rich rules.
+  var isFollowUp: Bool = false
+  /// The original destination to match; never set in rich rules.
   var redirection: Redirection?
   var verdict: Verdict
 
@@ -60,7 +63,9 @@ struct FilterRule {
     if let port { words.append("-p \(port.transport) --dport \(port.range(":"))") }
     if isVRRP { words.append("-p 112") }
     if isReply { words.append("-m conntrack --ctstate ESTABLISHED --ctdir REPLY") }
+    if isFollowUp { words.append("-m conntrack --ctstate RELATED,ESTABLISHED") }
     switch redirection {
+    case .any?: words.append("-m conntrack --ctstate DNAT")
     case .to(let network): words.append("-m conntrack --ctstate DNAT --ctorigdst \(network)")
     case .at(let ports):
       words.append(

@@ -139,13 +139,14 @@ package enum Firewalld: Component {
         )
       )
     }
-    let forward = families.flatMap { filters in
+    var forward: [String] = families.flatMap { filters in
       let masqueraded = rules("POSTROUTING", filters)
       let exempt = masqueraded.first { $0.verdict == .leave }?.destination
       return (rules("FORWARD", filters) + masqueraded.filter { $0.verdict == .masquerade })
         .map { $0.rich(exempt: exempt) }
     }
-    if !forward.isEmpty || PodRoutes.forwardsAll(context) {
+    forward += context.byFamily.flatMap(PodForwarding.addressRules).map { $0.rich(exempt: nil) }
+    if context.isWorker {
       policies.append(
         Policy(
           name: "\(NetworkScript.mark)-pods",
@@ -183,14 +184,13 @@ package enum Firewalld: Component {
   ///
   /// Their priority numbers preserve their order within a chain.
   private static func direct(_ context: HostContext) -> [String] {
-    let all = PodRoutes.forwardsAll(context) ? [FilterRule(verdict: .accept)] : []
-    return context.byFamily.flatMap { context in
+    context.byFamily.flatMap { context in
       let family = context.cluster.network.isIPv6 ? "ipv6" : "ipv4"
       return NetworkScript.filters(context).flatMap { filter in
         filter.rules.enumerated().map { number, rule in
           "\(family) \(filter.table) \(filter.parent) \(number) \(rule.marked)"
         }
-      } + all.map { "\(family) filter FORWARD 0 \($0.marked)" }
+      } + PodForwarding.rules(context).map { "\(family) filter FORWARD 0 \($0.marked)" }
     }
   }
 }

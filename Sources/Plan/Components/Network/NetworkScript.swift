@@ -20,7 +20,7 @@ struct NetworkScript {
   /// Whether the script can check for rules and routes that other tools may have removed.
   static func checks(_ context: HostContext) -> Bool {
     checksRoutes(context) || !filters(context).isEmpty || WireGuardLeakFilter.applies(context)
-      || PodFirewall.hasRules(context)
+      || PodFirewall.hasRules(context) || PodForwarding.hasRules(context)
   }
 
   private static func checksRoutes(_ context: HostContext) -> Bool {
@@ -46,10 +46,10 @@ struct NetworkScript {
       : "    [ \"$(systemctl is-system-running 2>/dev/null)\" != stopping ] || exit 0\n"
     let staying: String = PodRoutes.guardsPods(context) ? exitAtShutdown : ""
     let guarding = KubeRouter.runs(context) ? "  guard) guard ;;\n" : ""
-    let checked =
-      filtering.map { "check_\($0)" }
-      + (Self.checksRoutes(context) ? ["check_routes"] : [])
-    let parts = (PodRoutes.forwardsAll(context) ? ["policy"] : []) + filtering + ["routes"]
+    var checked: [String] = filtering.map { "check_\($0)" }
+    if PodForwarding.hasRules(context) { checked.append("check_forwarding") }
+    if Self.checksRoutes(context) { checked.append("check_routes") }
+    let parts = (PodForwarding.applies(context) ? ["forwarding"] : []) + filtering + ["routes"]
     let started: [String] = SwitchFilter.retrying(
       ((Self.repairsProxy(families[0]) ? ["proxy"] : []) + parts).map { "start_\($0)" }
     )
@@ -111,7 +111,7 @@ struct NetworkScript {
     }
     var filtering: [String] =
       filters.isEmpty ? [] : [filterFunctions(filters + WireGuardLeakFilter.filters(context))]
-    if !filters.isEmpty || PodFirewall.applies(context) {
+    if !filters.isEmpty || context.isWorker {
       filtering.insert(Shell.library(PackageResources.filter_rules_sh) + "\n", at: 0)
     }
     if PodFirewall.applies(context) { filtering.append(PodFirewall.functions(context)) }
@@ -127,7 +127,7 @@ struct NetworkScript {
     var all: [String] = [binaries(context) + "\n" + routes(context, isOnly: isOnly)] + filtering
     if repairsProxy(context) { all.append(Shell.library(PackageResources.mend_proxy_sh) + "\n") }
     if context.needsNodeList { all.append(nodeFunctions(context)) }
-    if PodRoutes.forwardsAll(context) { all.append(policyFunctions + record) }
+    if PodForwarding.applies(context) { all.append(PodForwarding.functions(context) + record) }
     // These come last, because shellcheck takes their `iptables` for that of later functions.
     if isOnly, context.needsNodeList { all.append(PortLimits.otherFamilyFunctions(context)) }
     return all.joined(separator: "\n")
@@ -222,8 +222,6 @@ struct NetworkScript {
 
       """
   }
-
-  private static let policyFunctions = Shell.library(PackageResources.forward_policy_sh) + "\n"
 
   // MARK: Filters
 

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Spec
+package import Facts
+package import Spec
 import Values
 
 /// Keeps machines outside the cluster away from pods, and pods away from a cloud's metadata.
@@ -30,12 +31,8 @@ enum PodFirewall {
     context.isWorker && !context.cluster.isEKS
   }
 
-  /// Whether the host drops packets from outside the cluster for pods and cluster IPs.
-  ///
-  /// With `bridge`, switches are the routers of the pod subnets, which others reach on purpose.
   static func limitsSources(_ context: HostContext) -> Bool {
-    context.isWorker && context.cluster.limitsPodSources
-      && !(context.isEOS && context.cluster.network.routesPods)
+    context.isWorker && context.cluster.limitsPodSources(onSwitch: context.isEOS)
   }
 
   static func hasRules(_ context: HostContext) -> Bool {
@@ -67,23 +64,13 @@ enum PodFirewall {
 
   private static func sourceRules(_ network: NetworkSpec) -> [String] {
     let trusted: [CIDR] = network.trustedSources.filter { $0.family == network.podCIDR.family }
-    var rules: [String] = ["-m conntrack --ctstate RELATED,ESTABLISHED -j RETURN"]
-    for name in ["lo"] + podInterfaces(network) { rules.append("-i \(name) -j RETURN") }
+    var rules: [String] = [FilterRule(isFollowUp: true, verdict: .leave).iptables]
+    for name in ["lo"] + network.podInterfaces { rules.append("-i \(name) -j RETURN") }
     for source in [network.podCIDR] + trusted { rules.append("-s \(source) -j RETURN") }
     for target in [network.podCIDR, network.serviceCIDR] {
       rules.append("-d \(target) -j KUBEWRIGHT-SOURCES")
     }
     return rules
-  }
-
-  /// Returns the interfaces of pods, which may send from addresses outside `podCIDR`: link-local
-  /// ones, or those of a preset's further pools.
-  private static func podInterfaces(_ network: NetworkSpec) -> [String] {
-    switch network.cni {
-    case .cilium: ["lxc+", "cilium_+"]
-    case .calico: ["cali+", "vxlan.calico", "vxlan-v6.calico"]
-    case .bridge, .vxlan, .flannel, .none: network.podNetwork.map { [$0.bridge] } ?? []
-    }
   }
 
   /// Returns rules that spare DNS, NTP and replies to health checks, which use the same addresses.
@@ -94,5 +81,26 @@ enum PodFirewall {
       rules.append("-s \(pods) -d \(CIDR(only: address)) -p tcp ! --dport 53 -j DROP")
     }
     return rules
+  }
+}
+
+extension ClusterSpec {
+  /// Whether a worker drops packets from outside the cluster for pods and cluster IPs.
+  ///
+  /// With `bridge`, switches are the routers of the pod subnets, which others reach on purpose.
+  fileprivate func limitsPodSources(onSwitch: Bool) -> Bool {
+    limitsPodSources && !(onSwitch && network.routesPods)
+  }
+
+  /// Returns the settings that `host` would need to work without the table mangle.
+  package func settingsWithoutMangle(for host: HostSpec, _ facts: HostFacts) -> [String] {
+    guard host.roles.contains(.worker), !isEKS else { return [] }
+    var settings: [String] = []
+    if limitsPodSources(onSwitch: host.profile(by: facts) == .eos) {
+      settings.append("network.podFirewall: false")
+    }
+    if !network.allowsCloudMetadata { settings.append("network.allowCloudMetadata: true") }
+    if network.policy == .kubeRouter { settings.append("network.policy: none") }
+    return settings
   }
 }

@@ -68,22 +68,14 @@ package enum PodRoutes: Component {
   }
 
   static func isNeeded(_ context: HostContext) -> Bool {
-    context.cluster.network.podNetwork != nil || forwardsAll(context)
+    context.cluster.network.podNetwork != nil || PodForwarding.applies(context)
       || !context.portsToOpen.isEmpty
-  }
-
-  /// Whether the host must forward all traffic, which Docker may have disabled.
-  ///
-  /// Kubewright does not know the pod addresses of a pod network that the user installs, so no rule
-  /// can name them.
-  static func forwardsAll(_ context: HostContext) -> Bool {
-    context.isWorker && context.cluster.network.podNetwork == nil
   }
 
   /// Whether the network script has filter rules.
   static func filters(_ context: HostContext) -> Bool {
     let isOurs = context.cluster.network.podNetwork != nil
-    return isOurs && (context.isWorker || context.isEtcd) || forwardsAll(context)
+    return isOurs && (context.isWorker || context.isEtcd) || PodForwarding.applies(context)
       || !context.portsToOpen.isEmpty || isOurs && context.needsNodeList
   }
 

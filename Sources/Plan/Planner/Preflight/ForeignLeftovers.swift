@@ -89,13 +89,14 @@ struct ForeignLeftovers {
   }
 
   private var policy: Conflict? {
-    guard host.isNew, host.isWorker, cluster.network.podNetwork == nil, host.setup.dropsForwarded
+    guard host.isNew, host.isWorker, cluster.network.podNetwork == nil, host.setup.dropsForwarded,
+      !cluster.network.hasPodFirewall
     else { return nil }
     return Conflict(
       .doubtful,
       "`up` changes the policy of the iptables chain FORWARD to ACCEPT",
-      why: "Kubewright has no rules of its own for the traffic of this pod network",
-      remedy: "add rules for the traffic that the host must not forward"
+      why: "without the pod firewall, Kubewright has no rules for the traffic of this pod network",
+      remedy: "set `network.podFirewall: true`"
     )
   }
 

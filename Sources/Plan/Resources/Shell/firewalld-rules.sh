@@ -18,14 +18,15 @@ direct_rules() {
   done
   for where in $places; do
     has=$(direct_rule --get-all-rules) || return 1
+    # New rules come first, so that traffic passes while a rule is replaced.
+    for rule; do
+      among "$rule" "$has" || change_rule add "$rule" || return 1
+    done
     printf '%s\n' "$has" | while IFS= read -r rule; do
       case $rule in
-        *" --comment $mark "*) among "$rule" "$wanted" || change_rule remove || exit 1 ;;
+        *" --comment $mark "*) among "$rule" "$wanted" || change_rule remove "$rule" || exit 1 ;;
       esac
     done || return 1
-    for rule; do
-      among "$rule" "$has" || change_rule add || return 1
-    done
   done
 }
 
@@ -43,11 +44,11 @@ direct_rule() {
   esac
 }
 
-# change_rule VERB: adds or removes $rule, whose words have no blanks.
+# change_rule VERB RULE: adds or removes a rule, whose words have no blanks.
 change_rule() {
   set -f
   # shellcheck disable=SC2086 # its words
-  direct_rule "--$1-rule" $rule >/dev/null
+  direct_rule "--$1-rule" $2 >/dev/null
   changed=$?
   set +f
   return "$changed"
