@@ -93,8 +93,10 @@ struct Helm: Sendable {
     case .assumed(let version, let apiVersions):
       words += ["--kube-version", version.description] + apiVersions.map { "--api-versions=\($0)" }
     }
+    // Before 4.3.0, Helm drops a last line without a line break if its length is a multiple of
+    // 4096 bytes. Source: helm/helm#32506.
     let outcome = try await LocalCommand(words, environment: Self.isolated(in: directory.path))
-      .outcome(input: String(decoding: chart.values.encoded, as: UTF8.self))
+      .outcome(input: String(decoding: chart.values.encoded, as: UTF8.self) + "\n")
     guard outcome.exitCode == 0 else {
       let reason = Redactor(chart.values.passwords).redact(Self.reason(outcome))
       let files = chart.spec.values.map(\.place).joined(separator: ", ")

@@ -25,6 +25,7 @@ import Foundation
 struct ChartRealBinaryTests {
   @Test func aChartIsInstalledUpgradedAndRemoved() async throws {
     try await RealAPIServer.with { api in
+      try await Shop(api).getsValuesThatFillHelmsBuffer()
       let shop = try Shop(api)
       let password = try await shop.installs()
       try await shop.upgrades(keeping: password)
@@ -78,6 +79,12 @@ private struct Shop {
   private func jobs() async throws -> [String] {
     try await live("jobs", group: "/apis/batch/v1")?["items"]?.array
       .compactMap { $0["metadata"]?["name"]?.string } ?? []
+  }
+
+  func getsValuesThatFillHelmsBuffer() async throws {
+    let filler = String(repeating: "x", count: 4096 - #"{"extra":true,"filler":""}"#.count)
+    try write("extra: true\nfiller: \(filler)\n", to: "v")
+    #expect(try await cluster.plan([chart]).map(\.name).contains("configmap/extra -n shop"))
   }
 
   func installs() async throws -> String {
