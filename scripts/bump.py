@@ -2,11 +2,15 @@
 # SPDX-License-Identifier: Apache-2.0
 """Raises the patch releases in the Catalog, records their digests, and writes the manual's table.
 
+It leaves a series that gets no more fixes for the newest minor, or says so if that step needs a person.
+
 It also downloads every pinned file, and compares the file with its digest: several gigabytes in all. It prints the
 changes and the problems. The exit code is 1 if a pin is wrong or cannot be verified, or if a new release lacks a file;
 such a release is not used.
 """
 import argparse
+import datetime
+import enum
 import hashlib
 import http.client
 import json
@@ -30,7 +34,23 @@ REFERENCE = Path("docs/spec.md")
 # Older minors of Kubernetes keep their releases.
 MAINTAINED = 7
 INDEX_TYPES = "application/vnd.oci.image.index.v1+json, application/vnd.docker.distribution.manifest.list.v2+json"
+# A series gets no more fixes if the project has gone on releasing for this long without it.
+SILENCE = datetime.timedelta(days=120)
 ERRORS = (OSError, KeyError, ValueError, http.client.HTTPException)
+
+
+class Minors(enum.Enum):
+    """When the Catalog takes a new minor of the same major."""
+
+    # The project fixes only its latest release.
+    ALWAYS = enum.auto()
+    AFTER_SILENCE = enum.auto()
+    # The minor depends on that of Kubernetes, or its upgrade needs steps of its own.
+    BY_HAND = enum.auto()
+
+
+# Each release as the Catalog writes it, with its time if the publisher tells it.
+Releases = dict[str, datetime.datetime | None]
 
 
 @dataclass(frozen=True)
@@ -40,8 +60,7 @@ class Part:
     # A repository at GitHub or of charts. Images have theirs in the fact; all else without one is raised by hand.
     home: str = ""
     charts: tuple[str, ...] = ()
-    # The project fixes only its latest release, so the Catalog follows it to new minors.
-    follows_minors: bool = False
+    minors: Minors = Minors.BY_HAND
 
 
 def addons() -> list[Part]:
@@ -56,18 +75,19 @@ def addons() -> list[Part]:
 PARTS = [
     Part("etcd", "etcdVersion", "etcd-io/etcd"),
     Part("cni-plugins", "cniPluginsVersion", "containernetworking/plugins"),
-    Part("containerd", "containerdVersion", "containerd/containerd"),
-    Part("runc", "runcVersion", "opencontainers/runc"),
-    Part("flannel", "flannelVersion", "flannel-io/flannel", follows_minors=True),  # its SECURITY.md
-    Part("flannel-cni-plugin", "flannelPluginVersion", "flannel-io/cni-plugin"),
-    Part("kube-router", "kubeRouterVersion", "cloudnativelabs/kube-router"),
+    Part("containerd", "containerdVersion", "containerd/containerd", minors=Minors.AFTER_SILENCE),
+    Part("runc", "runcVersion", "opencontainers/runc", minors=Minors.AFTER_SILENCE),
+    Part("flannel", "flannelVersion", "flannel-io/flannel", minors=Minors.ALWAYS),  # its SECURITY.md
+    Part("flannel-cni-plugin", "flannelPluginVersion", "flannel-io/cni-plugin", minors=Minors.AFTER_SILENCE),
+    Part("kube-router", "kubeRouterVersion", "cloudnativelabs/kube-router", minors=Minors.AFTER_SILENCE),
     Part("crictl", "crictlVersion", "kubernetes-sigs/cri-tools"),
-    Part("aws-iam-authenticator", "iamAuthenticatorVersion", "kubernetes-sigs/aws-iam-authenticator"),
+    Part("aws-iam-authenticator", "iamAuthenticatorVersion", "kubernetes-sigs/aws-iam-authenticator",
+         minors=Minors.AFTER_SILENCE),
     Part("ecr-credential-provider", "ecrCredentialProviderVersion"),
     Part("kata", "kataVersion", "kata-containers/kata-containers"),
     Part("kata-legacy", "legacyKataVersion"),
     Part("gvisor", "gvisorVersion"),
-    Part("helm", "helmVersion", "helm/helm"),
+    Part("helm", "helmVersion", "helm/helm", minors=Minors.ALWAYS),
     *addons(),
     Part("cilium", "ciliumChart", "https://helm.cilium.io", ("cilium",)),
     Part("calico", "calicoChart", "https://docs.tigera.io/calico/charts",
@@ -115,15 +135,15 @@ class Sites:
         urls = re.findall(r"^ *- (\S+\.tgz)$", self.get(f"{part.home}/index.yaml").decode(), re.MULTILINE)
         return {url.split("/")[-1]: urllib.parse.urljoin(part.home + "/", url) for url in urls}
 
-    def releases(self, part: Part, image: str) -> list[str]:
-        """Returns the releases as the Catalog writes them."""
+    def releases(self, part: Part, image: str) -> Releases:
         if image:
-            return list(json.loads(self.registry(image, "tags/list"))["tags"])
+            return dict.fromkeys(json.loads(self.registry(image, "tags/list"))["tags"])
         if part.charts:
-            return [name.removeprefix(part.charts[0] + "-").removesuffix(".tgz") for name in self.archives(part)]
+            return {name.removeprefix(part.charts[0] + "-").removesuffix(".tgz"): None for name in self.archives(part)}
         url = f"https://api.github.com/repos/{part.home}/releases?per_page=100"
         found = json.loads(self.get(url, os.environ.get("GH_TOKEN", "")))
-        return [release["tag_name"].removeprefix("v") for release in found if not release["prerelease"]]
+        return {release["tag_name"].removeprefix("v"): datetime.datetime.fromisoformat(release["published_at"][:19])
+                for release in found if not release["prerelease"]}
 
     def content(self, name: str) -> Iterator[bytes]:
         """Downloads a file, a chart or the index of an image, by its name in publications.txt."""
@@ -168,6 +188,26 @@ def numbers(release: str) -> list[int]:
     """Returns nothing for a pre-release."""
     is_final = re.fullmatch(r"v?\d+\.\d+\.\d+(-flannel\d+)?", release)
     return [int(number) for number in re.findall(r"\d+", release)] if is_final else []
+
+
+def has_ended(release: str, releases: Releases) -> bool:
+    """Returns whether later series have had releases long after the last one of this series."""
+    series = numbers(release)[:2]
+    own = [time for found, time in releases.items() if time and numbers(found)[:2] == series]
+    later = [time for found, time in releases.items() if time and numbers(found)[:2] > series]
+    # The list has only the latest releases.
+    return bool(later) and (not own or max(later) - max(own) > SILENCE)
+
+
+def successor(part: Part, release: str, releases: Releases) -> str:
+    """Returns the release that the Catalog should have instead of `release`."""
+    moves = part.minors == Minors.ALWAYS or part.minors == Minors.AFTER_SILENCE and has_ended(release, releases)
+    kept = 1 if moves else 2
+    newest = max([release, *(found for found in releases if numbers(found)[:kept] == numbers(release)[:kept])],
+                 key=numbers)
+    if has_ended(newest, releases):
+        print(f"* {part.name} {newest} gets no more fixes: choose its successor by hand")
+    return newest
 
 
 def files(part: Part, old: str, new: str) -> list[str]:
@@ -219,9 +259,7 @@ def bump(part: Part, old: str, sites: Sites) -> list[str]:
     if not image and not part.home:
         print(f"{part.name} {old} is raised only by hand", file=sys.stderr)
         return [name for name in pins() if part.name in name and old in name]
-    kept = 1 if part.follows_minors else 2
-    candidates = [found for found in sites.releases(part, image) if numbers(found)[:kept] == numbers(release)[:kept]]
-    newest = max([release, *candidates], key=numbers)
+    newest = successor(part, release, sites.releases(part, image))
     new = old.removesuffix(release) + newest
     names = files(part, old, new)
     record(names, sites)
