@@ -24,6 +24,8 @@ import Values
     Case(type: "p4d.24xlarge", value: 737), Case(type: "i3.large", value: 29),
     Case(type: "i3.metal", value: 737), Case(type: "p3.2xlarge", value: 58),
     Case(type: "dl1.24xlarge", value: 737), Case(type: "g2.2xlarge", value: 58),
+    Case(type: "i8ge.48xlarge", value: 590), Case(type: "i8ge.metal-48xl", value: 590),
+    Case(type: "i7ie.48xlarge", value: 394), Case(type: "i7ie.metal-48xl", value: 394),
     Case(type: "m5.4xlarge", settings: .init(cap: .always), value: 110),
     Case(type: "c5.18xlarge", settings: .init(cap: .always), value: 250),
     Case(type: "m5.large", settings: .init(customNetworking: true), value: 20),
