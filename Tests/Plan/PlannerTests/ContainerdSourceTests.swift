@@ -27,9 +27,9 @@ import Values
 
   @Test(
     arguments: [
-      ("rocky 9", nil, 34, true), ("rocky 9", "2.2.1", 36, false), ("rocky 9", nil, 22, false),
-      ("debian 13", nil, 35, false), ("debian 13", nil, 36, true),
-      ("debian 13", "2.2.1", 36, false),
+      ("rocky 9", nil, 34, true), ("rocky 9", "2.3.1", 36, false), ("rocky 9", nil, 22, false),
+      ("debian 13", nil, 34, false), ("debian 13", nil, 35, true),
+      ("debian 13", "2.2.1", 36, true), ("debian 13", "2.3.0", 37, false),
       ("ubuntu 24.04", "1.7.12", 37, true), ("fedora 44", nil, 37, false),
     ] as [(String, String?, Int, Bool)]
   )

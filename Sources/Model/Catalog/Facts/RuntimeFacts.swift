@@ -46,10 +46,9 @@ extension Catalog {
   /// Returns the oldest containerd minor that upstream tests with a Kubernetes minor; nil if it is
   /// no newer than the minimum working version.
   ///
-  /// Source: containerd RELEASES.md, "Kubernetes Support", which ends at 1.36.
+  /// Source: containerd RELEASES.md, "Kubernetes Support", which ends at 1.37.
   package func testedContainerd(at minor: Minor) -> Minor? {
-    [(since: Minor(1, 35), oldest: Minor(1, 7)), (since: Minor(1, 36), oldest: Minor(2, 2))]
-      .last { $0.since <= minor }?.oldest
+    minor >= Minor(1, 35) ? Minor(2, 3) : nil
   }
 
   /// The oldest kernel on which containerd 2 accepts its own defaults.
