@@ -18,7 +18,7 @@ spec:
       namespace: kube-system
       repository: https://kubernetes.github.io/cloud-provider-aws
       chart: aws-cloud-controller-manager
-      version: 0.0.11
+      version: 0.0.12
       values:
         image: {tag: v1.36.1}
         # Only the host's network reaches the instance's role.
