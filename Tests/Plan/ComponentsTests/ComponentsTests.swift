@@ -271,7 +271,7 @@ import Values
     #expect(!others.contains { $0.contains("kubewright-") && !$0.contains("kubewright-etcd-") })
   }
 
-  /// The table has every service but that of time, the network script and the timer of snapshots.
+  /// The table has every service but that of time, the network's scripts and the timers.
   @Test(arguments: CNIType.allCases, [RuntimeEngine.containerd, .docker])
   func theTableOfServicesIsWhatHostsRun(_ cni: CNIType, _ engine: RuntimeEngine) throws {
     var fixture = Fixture(KubernetesVersion(1, 36, 2))
@@ -287,6 +287,7 @@ import Values
         Set(units.map(\.name)).subtracting([
           "chrony.service", PodRoutes.unit, "kubewright-routes-watch.timer",
           "kubewright-etcd-snapshot.timer", "kubewright-router-input.service",
+          "kubewright-flannel-watch.timer",
         ])
           == Set(fixture.cluster.services(on: host).map(\.unit))
       )

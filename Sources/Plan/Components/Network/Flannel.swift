@@ -63,7 +63,9 @@ enum Flannel: PodNetworkFiles {
 
   /// Source: flannel v0.27.4, pkg/backend/wireguard/device.go.
   static func service(_ context: HostContext) -> [(key: String, value: String)] {
-    guard context.cluster.network.flannelBackend == .wireguard else { return [] }
+    guard context.cluster.network.flannelBackend == .wireguard else {
+      return FlannelWatch.service(context)
+    }
     return [
       // flanneld creates its key in /run/flannel, and restricts the file only afterwards.
       ("UMask", "0077"),
@@ -73,9 +75,15 @@ enum Flannel: PodNetworkFiles {
     ]
   }
 
+  static func watch(_ context: HostContext) -> [StagedResource] { FlannelWatch.resources(context) }
+
+  /// The node's addresses; flanneld finds its interface by the first, which is IPv4 if it has both.
+  static func addresses(_ context: HostContext) -> [IPAddress] {
+    context.host.nodeIPs.all.sorted { $0.family == .ipv4 && $1.family == .ipv6 }
+  }
+
   static func arguments(_ context: HostContext, kubeconfig: String) -> [String] {
-    // With both families, flanneld finds the interface by the IPv4 address.
-    let addresses = context.host.nodeIPs.all.sorted { $0.family == .ipv4 && $1.family == .ipv6 }
+    let addresses: [IPAddress] = addresses(context)
     return [
       "--kube-subnet-mgr", "--kubeconfig-file=\(kubeconfig)", "--net-config-path=\(settings)",
       "--iface=\(addresses[0])",

@@ -16,6 +16,8 @@ protocol PodNetworkFiles {
   static func arguments(_ context: HostContext, kubeconfig: String) -> [String]
   /// More settings of its daemon's unit.
   static func service(_ context: HostContext) -> [(key: String, value: String)]
+  /// What restarts its daemon after faults that the daemon overlooks.
+  static func watch(_ context: HostContext) -> [StagedResource]
   /// The RBAC rules of its daemon.
   static var rules: [JSONValue] { get }
 }
@@ -25,6 +27,7 @@ extension PodNetworkFiles {
   static func files(_ context: HostContext) -> [StagedResource] { [] }
   static func arguments(_ context: HostContext, kubeconfig: String) -> [String] { [] }
   static func service(_ context: HostContext) -> [(key: String, value: String)] { [] }
+  static func watch(_ context: HostContext) -> [StagedResource] { [] }
   static var rules: [JSONValue] { [] }
 }
 
@@ -134,7 +137,7 @@ enum InstalledPodNetwork: Component {
             reason: "\(daemon.binary) runs, now and after a reboot."
           )
         ),
-      ].staged(.workers)
+      ].staged(.workers) + files.watch(context)
   }
 
   static func objects(_ cluster: ClusterSpec) -> [ClusterObject] {
