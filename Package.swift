@@ -274,7 +274,7 @@ let package = Package(
     ),
     .testTarget(
       name: "FindingsTests",
-      dependencies: ["Values", "Spec", "Facts", "Findings", "TestSupport", "TestTraits"]
+      dependencies: ["Values", "Spec", "Facts", "PKI", "Findings", "TestSupport", "TestTraits"]
     ),
     .testTarget(
       name: "SupportBundleTests",

@@ -33,6 +33,8 @@ PARAMETERS = {
     "action", "version", "x-amz-algorithm", "x-amz-credential", "x-amz-date", "x-amz-expires",
     "x-amz-security-token", "x-amz-signature", "x-amz-signedheaders", "x-amz-user-agent"}  # fmt: skip
 VALID = datetime.timedelta(minutes=15)
+# What EKS makes of an access entry for nodes. Source: awslabs/amazon-eks-ami, nodeadm/doc/examples.md.
+NODE_NAMES = {"EC2_LINUX": "{{EC2PrivateDNSName}}", "EC2": "{{SessionName}}"}
 IDENTITY = re.compile(r"arn:(aws[^:]*):(sts|iam)::(\d+):(assumed-role|role|user)/(.+)")
 
 
@@ -106,10 +108,17 @@ def caller(token, cluster):
 
 
 class Mapping:
-    """A file of aws-auth's form: the ConfigMap, or its data alone."""
+    """A file of aws-auth's form (the ConfigMap, or its data alone), and one of access entries, which come first."""
 
-    def __init__(self, path, instances):
-        self.path, self.instances = path, instances
+    def __init__(self, path, access, instances):
+        self.path, self.access, self.instances = path, access, instances
+
+    def access_entries(self):
+        with open(self.access, encoding="utf-8") as file:
+            return {
+                entry["principalArn"].lower(): {
+                    "username": "system:node:" + NODE_NAMES[entry["type"]], "groups": ["system:nodes"]}
+                for entry in json.load(file)}  # fmt: skip
 
     def entries(self):
         with open(self.path, encoding="utf-8") as file:
@@ -135,7 +144,7 @@ class Mapping:
             name, _, session = name.partition("/")
             kind = "role"
         canonical = f"arn:{partition}:iam::{account}:{kind}/{name}"
-        entry = self.entries().get(canonical.lower())
+        entry = (self.entries() | self.access_entries()).get(canonical.lower())
         if entry is None:
             raise Denied(f"{canonical} is not mapped")
         user = entry.get("username") or canonical
@@ -222,6 +231,7 @@ def main():
     parser.add_argument("--key", required=True)
     parser.add_argument("--cluster", required=True)
     parser.add_argument("--mapping", required=True, help="file of aws-auth's form; read at each request")
+    parser.add_argument("--access-entries", required=True, help="JSON list of them; read at each request")
     parser.add_argument("--sts", action="append", required=True, metavar="URL[=URL]",
                         help="an STS that tokens may be for, and where it is to be asked")  # fmt: skip
     parser.add_argument("--ec2", required=True, metavar="URL")
@@ -231,7 +241,7 @@ def main():
     server = Server((options.listen, options.port), Handler)
     server.endpoints = {url: place or url for url, _, place in (text.partition("=") for text in options.sts)}
     server.cluster = options.cluster
-    server.mapping = Mapping(options.mapping, instances(options.ec2, options.region))
+    server.mapping = Mapping(options.mapping, options.access_entries, instances(options.ec2, options.region))
     context = ssl.SSLContext(ssl.PROTOCOL_TLS_SERVER)
     context.load_cert_chain(options.certificate, options.key)
     server.socket = context.wrap_socket(server.socket, server_side=True, do_handshake_on_connect=False)

@@ -233,15 +233,15 @@ def real_cluster(options, faults):
     """DescribeCluster tells of the lab's control plane, whose authority moto cannot know."""
     cluster = eks_backends[ACCOUNT][options.region].clusters[options.cluster]
     cluster.endpoint = options.endpoint
-    with open(options.ca_file, "rb") as file:
-        cluster.certificate_authority = {"data": base64.b64encode(file.read()).decode()}
-    cluster.access_config = {"authenticationMode": "CONFIG_MAP"}
+    cluster.access_config = {"authenticationMode": "API_AND_CONFIG_MAP"}
     family = "v6" if ":" in options.service_cidr else "v4"
     cluster.kubernetes_network_config = {"ipFamily": f"ip{family}", f"serviceIp{family}Cidr": options.service_cidr}
     described = EKSBackend.describe_cluster
 
     def describe_cluster(self, name):
         found = described(self, name)
+        with open(options.ca_file, "rb") as file:
+            found.certificate_authority = {"data": base64.b64encode(file.read()).decode()}
         if faults.lasts("eks-creating"):
             found = copy.copy(found)
             found.status, found.endpoint, found.certificate_authority = "CREATING", None, None
@@ -303,7 +303,7 @@ def main():
     parser.add_argument("--state", required=True, help="directory for instances.json, keys/ and faults/")
     parser.add_argument("--cluster", required=True)
     parser.add_argument("--endpoint", required=True, help="of the control plane: https://…")
-    parser.add_argument("--ca-file", required=True, help="the control plane's authority")
+    parser.add_argument("--ca-file", required=True, help="the control plane's authorities; read at each request")
     parser.add_argument("--anchor", required=True, help="the authority that IAM Roles Anywhere trusts")
     parser.add_argument("--region", default="us-west-2")
     parser.add_argument("--version", default="1.20")

@@ -104,11 +104,11 @@ class Controllers:
         self.requests = f"{CERTIFICATES}/{version}/certificatesigningrequests"
 
     def instance(self, node):
-        """The address and metadata of the instance whose private DNS name is `node`."""
+        """The address, metadata and private DNS name of the instance with that name or ID."""
         with open(os.path.join(self.state, "instances.json"), encoding="utf-8") as file:
             for instance in json.load(file).values():
-                if instance["dns"] == node:
-                    return instance["node"], instance["tree"]
+                if node in (instance["dns"], instance["tree"]["meta-data/instance-id"]):
+                    return instance["node"], instance["tree"], instance["dns"]
         return None
 
     def address(self, node):
@@ -170,6 +170,8 @@ class Controllers:
         if address is None:
             raise ValueError("neither an instance nor a hybrid node has that name")
         allowed = {x509.DNSName(node), x509.IPAddress(ipaddress.ip_address(address))}
+        if instance := self.instance(node):
+            allowed.add(x509.DNSName(instance[2]))
         try:
             names = csr.extensions.get_extension_for_class(x509.SubjectAlternativeName).value
         except x509.ExtensionNotFound:
@@ -185,10 +187,10 @@ class Controllers:
         if found is None:
             self.say(f"node {name} is no instance: its taint stays")
             return
-        address, tree = found
+        address, tree, dns = found
         zone, region = (tree["meta-data/placement/" + key] for key in ("availability-zone", "region"))
         addresses = [{"type": kind, "address": value} for kind, value in (
-            ("InternalIP", address), ("Hostname", name), ("InternalDNS", name))]
+            ("InternalIP", address), ("Hostname", dns), ("InternalDNS", dns))]
         self.api.call("PATCH", f"/api/v1/nodes/{name}/status", {"status": {"addresses": addresses}},
                       "application/strategic-merge-patch+json")
         spec = {"taints": [taint for taint in node["spec"]["taints"] if taint["key"] != TAINT] or None}

@@ -130,6 +130,8 @@ cloud_up() {
   chmod 700 "$state"
   certificates
   aws_auth >"$state/aws-auth.yaml"
+  echo '[]' >"$state/access-entries.json"
+  cp "$ca.crt" "$state/bundle.crt"
   set --
   for worker in $workers; do
     name=${worker%%=*}
@@ -139,7 +141,7 @@ cloud_up() {
   done
   start cloud python3 $eks/cloud.py --listen $operator --port "${cloud_url##*:}" --state "$state" --region $region \
     --tls "$state/server.crt:$state/server.key" --cluster $cluster --endpoint "https://$control_plane:6443" \
-    --service-cidr "$service_network" --ca-file "$ca.crt" --anchor "$state/anchor.crt" \
+    --service-cidr "$service_network" --ca-file "$state/bundle.crt" --anchor "$state/anchor.crt" \
     --version "$(echo "${kubernetes#v}" | cut -d . -f 1,2)" --subnet "$network.0/24" --domain "${domain:-}" \
     --instance-type "${instance_type:-m5.large}" "$@"
   # In the lab's own network alone: this machine's 169.254.169.254, if it has one, stays as it is.
@@ -152,6 +154,7 @@ cloud_up() {
   start authenticator sh -c 'set -a; . "$1"; shift; exec "$@"' sh "$state/keys/operator.env" \
     python3 $eks/authenticator.py --listen $operator \
     --certificate "$state/server.crt" --key "$state/server.key" --cluster $cluster --mapping "$state/aws-auth.yaml" \
+    --access-entries "$state/access-entries.json" \
     --sts "https://sts.$region.amazonaws.com=$cloud_url" --sts $cloud_url --ec2 $cloud_url --region $region
 }
 
@@ -178,8 +181,45 @@ END
     systemctl daemon-reload
     systemctl restart kube-apiserver' sh "$webhook_version"
   run kubeconfig >"$state/admin.kubeconfig"
-  start signer python3 $eks/signer.py --kubeconfig "$state/admin.kubeconfig" --ca "$ca.crt:$ca.key" \
-    --state "$state"
+  start_signer "$ca"
+}
+
+# start_signer AUTHORITY takes a path without `.crt`.
+start_signer() {
+  start signer python3 $eks/signer.py --kubeconfig "$state/admin.kubeconfig" --ca "$1.crt:$1.key" --state "$state"
+}
+
+# access_entry TYPE gives the instances' role an access entry of the type EC2 or EC2_LINUX.
+access_entry() {
+  jq -n --arg type "$1" '[{principalArn: "arn:aws:iam::123456789012:role/eks-worker-node", type: $type}]' \
+    >"$state/access-entries.new"
+  mv "$state/access-entries.new" "$state/access-entries.json"
+}
+
+# create_authority: what CreateCertificateAuthority does. The cluster trusts a successor, which signs nothing yet.
+create_authority() {
+  authority successor kubernetes
+  cat "$ca.crt" "$state/successor.crt" >"$state/bundle.crt"
+  put eks /etc/kubernetes/pki/ca.crt 644 <"$state/bundle.crt"
+  trust="s|certificate-authority-data: .*|certificate-authority-data: $(base64 -w 0 <"$state/bundle.crt")|"
+  sed -i "$trust" "$state/admin.kubeconfig"
+  # shellcheck disable=SC2016 # expands on the host
+  on eks sh -c 'sed -i "$1" /etc/kubernetes/*.conf' sh "$trust"
+}
+
+# activate_authority: what ActivateCertificateAuthority does. The successor signs, and comes first in the bundle.
+activate_authority() {
+  certificate successor kube-apiserver \
+    "subjectAltName=IP:$control_plane,IP:127.0.0.1,IP:${service_network%.*}.1,DNS:kubernetes.default" "$state/api"
+  put eks /etc/kubernetes/pki/apiserver.key 600 <"$state/api.key"
+  put eks /etc/kubernetes/pki/apiserver.crt 644 <"$state/api.crt"
+  # shellcheck disable=SC2016 # expands on the host
+  on eks sh -c 'chown "$(systemctl show -P User kube-apiserver)" /etc/kubernetes/pki/apiserver.key
+    systemctl restart kube-apiserver kube-controller-manager'
+  cat "$state/successor.crt" "$ca.crt" >"$state/bundle.crt"
+  kill "$(cat "$state/signer.pid")"
+  within 120 kubectl get --raw /readyz
+  start_signer "$state/successor"
 }
 
 # put HOST PATH MODE: standard input as a file of a host.

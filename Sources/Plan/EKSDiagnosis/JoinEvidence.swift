@@ -135,6 +135,12 @@ package struct JoinEvidence: Sendable, Equatable {
     return nil
   }
 
+  /// The name of the node as which the cluster knows the host; nil if it knows it as none.
+  package var knownNode: String? {
+    guard let user, user.hasPrefix(AccessMapping.nodePrefix) else { return nil }
+    return String(user.dropFirst(AccessMapping.nodePrefix.count))
+  }
+
   /// Whether the API accepted the token, even if it refused the request.
   var isAuthenticated: Bool {
     [node, whoami].contains { answer in

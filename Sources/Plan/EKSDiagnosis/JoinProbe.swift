@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Values
+package import Values
 
 /// A read-only script that finds out why a host does not join its EKS cluster.
 ///
@@ -160,5 +160,37 @@ extension JoinProbe {
     \(Shell.library(PackageResources.links_sh))
 
     """
+  }
+
+  /// Returns a script that asks the cluster whose token this is, and needs no files on the host.
+  ///
+  /// Run it over standard input. The answer is `JoinEvidence.knownNode`.
+  package func user(of token: Sensitive, authority pem: String) -> Sensitive {
+    Sensitive(
+      """
+      #!/bin/sh
+      # kubewright: asks the cluster for this host's name, and leaves nothing behind.
+      \(Self.tools)
+      environment() { :; }
+      endpoint=\(Shell.quote(base))
+      pem=\(Shell.quote(pem))
+      token=\(Shell.quote(token.revealText()))
+      nowhere=\(Self.nowhere) patience=5
+
+      \(Shell.library(PackageResources.identity_sh))
+
+      \(Shell.library(PackageResources.user_sh))
+
+      """
+    )
+  }
+
+  /// A script whose output `joinedName(in:)` reads.
+  package static let joinedNameScript: String =
+    Shell.library(PackageResources.joined_name_sh) + "\n"
+
+  /// Returns the name under which a host has joined its cluster; nil if it has not.
+  package static func joinedName(in output: String) -> String? {
+    output.split(separator: "\n").first { $0.hasPrefix("joined ") }.map { String($0.dropFirst(7)) }
   }
 }

@@ -35,7 +35,7 @@ extension Evidence {
       ServerDown.self, APIUnreachable.self, ServiceDown.self, PermissionsMissing.self,
       NodeCannotReachAPI.self, TokenKeyChanged.self,
       LeaderMissing.self, ControllerIdle.self, KernelSetting.self, ConntrackFull.self,
-      NodeNotJoined.self, RemovedHostRuns.self,
+      EKSAuthorityOutdated.self, NodeNotJoined.self, RemovedHostRuns.self,
       NodeMissing.self, NodeUninitialized.self, AgentDown.self, NodeNotReady.self,
       NodePressure.self,
       NetworkUnavailable.self, RulesMissing.self, RouteDiverted.self, ProxyUnsynced.self,

@@ -61,6 +61,19 @@ extension JoinDiagnosisTests {
       found.whoami = found.node
     },
     .init(
+      "name, by an access entry of the type EC2",
+      "the cluster knows the host as i-0abc, and the kubelet registers \(name)",
+      "HTTP 403",
+      "an access entry of the type EC2_LINUX"
+    ) { found, _ in
+      found.node = .init(
+        exitCode: 0,
+        status: 403,
+        message: "forbidden: User \"system:node:i-0abc\" cannot get resource"
+      )
+      found.whoami = found.node
+    },
+    .init(
       "name, by the authorizer",
       "the cluster knows the host as b, and the kubelet registers \(name)",
       "HTTP 403",

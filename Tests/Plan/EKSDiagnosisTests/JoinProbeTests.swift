@@ -1,11 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import EKSDiagnosis
 import Facts
 import TestSupport
 import TestTraits
 import Testing
 import Values
+
+@testable import EKSDiagnosis
 
 /// Runs the script in real shells, with a real curl, against servers on loopback.
 @Suite(.needsLinux, .needsPackages) struct JoinProbeTests {
@@ -55,6 +56,16 @@ import Values
       #expect(!arguments.contains("Bearer") && !arguments.contains(token))
       #expect(!arguments.contains("SIGNATURE") && !arguments.contains("META-"))
     }
+  }
+
+  @Test(
+    "the cluster's name for a host is read from its refusal",
+    arguments: [("system:node:i-0abc", "i-0abc"), ("admin", nil)] as [(String, String?)]
+  )
+  func knownNode(_ user: String, _ node: String?) {
+    var evidence = JoinEvidence()
+    evidence.whoami = .init(exitCode: 0, status: 403, message: "forbidden: User \"\(user)\" cannot")
+    #expect(evidence.knownNode == node)
   }
 
   @Test("each error on the way to the endpoint is recognized", arguments: Userland.allCases)

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import PKI
 import Spec
+import TestSupport
 import Testing
 import Values
 
@@ -232,6 +234,17 @@ struct RuleTests {
     },
     Case("node-cut-off b") {
       $0.say("b", "link 10.0.0.1:6443 silent")
+      $0["b"].node?.isReady = false
+    },
+    Case("eks-ca-outdated b?") {
+      let (old, new) = (SampleAuthorities.old, SampleAuthorities.new)
+      $0["a"].eksAuthorities = (TrustBundle(new), TrustBundle(old + new))
+      $0["b"].eksAuthorities = (TrustBundle(old), TrustBundle(old + new))
+    },
+    Case("eks-ca-outdated b") {
+      $0["b"].eksAuthorities = (
+        TrustBundle(SampleAuthorities.old), TrustBundle(SampleAuthorities.new)
+      )
       $0["b"].node?.isReady = false
     },
     Case("node-not-joined b") {

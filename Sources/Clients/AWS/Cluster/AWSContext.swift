@@ -14,6 +14,8 @@ package struct AWSContext: Sendable {
     package var retry: RetryPolicy
     /// The Unix socket that receives all requests, regardless of endpoint; nil to use the network.
     package var socket: String?
+    /// Whether to use the instance's role, even if there are other credentials.
+    package var usesInstanceRole: Bool = false
 
     package init(region: String? = nil, profile: String? = nil, retry: RetryPolicy = .init()) {
       self.region = region
@@ -80,7 +82,7 @@ package struct AWSContext: Sendable {
       }
     )
     credentials = CredentialProvider(timing: system.timing) {
-      try await chain.credentials()
+      try await chain.credentials(onlyOfInstance: options.usesInstanceRole)
     }
   }
 

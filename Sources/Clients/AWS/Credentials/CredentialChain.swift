@@ -22,7 +22,7 @@ package struct CredentialChain: Sendable {
   /// Returns the first credentials that the chain finds.
   /// - Throws: `Failure` (`preflight`) that lists all sources; `Failure` for a source with wrong
   ///   settings.
-  package func credentials() async throws -> Credentials {
+  package func credentials(onlyOfInstance: Bool = false) async throws -> Credentials {
     try configuration.requireProfile()
     let isIgnored = configuration.choice == .option
     let places: [(String, () async throws -> Outcome)] = [
@@ -32,7 +32,7 @@ package struct CredentialChain: Sendable {
       ("instance role", { try await instanceRole() }),
     ]
     var reasons: [String] = []
-    for (name, place) in places {
+    for (name, place) in places.suffix(onlyOfInstance ? 1 : places.count) {
       switch try await place() {
       case .found(let credentials): return credentials
       case .absent(let reason): reasons.append("\(name): \(reason)")

@@ -4,6 +4,16 @@ package import Values
 
 /// The identity of an EC2 instance, from its metadata.
 package struct InstanceIdentity: Sendable, Equatable, Codable {
+  /// The name by which an EKS cluster knows an instance, which the role's mapping decides.
+  package enum Naming: String, Sendable, Codable {
+    /// An access entry of the type EC2_LINUX, or `{{EC2PrivateDNSName}}` in aws-auth.
+    case privateDNSName
+    /// An access entry of the type EC2, or `{{SessionName}}` in aws-auth.
+    ///
+    /// Source: awslabs/amazon-eks-ami, nodeadm/doc/examples.md.
+    case instanceID
+  }
+
   /// `i-0123456789abcdef0`; `mi-…` for a machine outside EC2 that AWS Systems Manager manages.
   package var id: String
   /// `m5.large`.
@@ -28,6 +38,8 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
   package var profile: InstanceProfile?
   /// Whether instance metadata refuses requests without a token; nil if it was not asked.
   package var requiresTokens: Bool?
+  /// How its node is named; nil if that is not known yet, which means by the private DNS name.
+  package var naming: Naming?
 
   package init(
     id: String,
@@ -72,7 +84,12 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
   }
 
   /// The name of the node, in lower case as kubelets write it.
-  package var nodeName: String { hostname.lowercased() }
+  package var nodeName: String { naming == .instanceID ? id : hostname.lowercased() }
+
+  /// Sets `naming` from the name of the instance's node.
+  package mutating func takeNaming(from node: String) {
+    naming = node == id ? .instanceID : .privateDNSName
+  }
 
   /// aws:///us-west-2a/i-0abc, as the external cloud provider names nodes.
   package var providerID: String { "aws:///\(zone)/\(id)" }

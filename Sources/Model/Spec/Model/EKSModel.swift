@@ -42,7 +42,10 @@ enum EKSModel {
       .certificateAuthority,
       absent: "from EKS",
       change: .limited("Another EKS cluster; run `kubewright reset` first.")
-    ) { "The API server's certificate authority: PEM, or base64 as EKS shows it." },
+    ) {
+      "The API server's certificate authorities: PEM, or base64 as EKS shows them. Update it when "
+        + "EKS adds a successor."
+    },
     .optional(
       "serviceCIDR",
       \.serviceCIDR,

@@ -7,8 +7,8 @@ import Values
 /// The name, address and limits of an EKS worker.
 struct EKSNode {
   var address: String
-  /// EC2's private DNS name; on hybrid nodes, the host's name in the spec or the ID of its
-  /// registration in AWS Systems Manager.
+  /// EC2's private DNS name or the instance's ID; on hybrid nodes, the host's name in the spec or
+  /// the ID of its registration in AWS Systems Manager.
   ///
   /// EKS maps nodes to this name, and the node authorizer rejects any other name.
   var name: String
@@ -31,7 +31,7 @@ extension HostContext {
         .preflight,
         host: host.name,
         "its instance metadata is unknown",
-        why: "an EKS worker's node name is its private DNS name from the metadata",
+        why: "an EKS worker's node name comes from the metadata",
         remedy: "run `kubewright plan`, which asks the host; it must be an EC2 instance"
       )
     }

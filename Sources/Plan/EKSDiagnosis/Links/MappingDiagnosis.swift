@@ -71,7 +71,7 @@ struct MappingDiagnosis: LinkDiagnosis {
     guard let user = evidence.user else {
       return node.status == 403 ? forbidden(why) : nil
     }
-    guard user.hasPrefix(Self.namePrefix) else {
+    guard let known = evidence.knownNode else {
       return finding(
         "the cluster identifies the host as \(user), which is not a node",
         why: why,
@@ -81,7 +81,6 @@ struct MappingDiagnosis: LinkDiagnosis {
           + " \(part.entryType ?? "")"
       )
     }
-    let known = String(user.dropFirst(Self.namePrefix.count))
     if known != kubelet {
       let detail = [why ?? "", restriction ?? ""].filter { !$0.isEmpty }.joined(separator: "\n")
       return finding(
@@ -106,6 +105,9 @@ struct MappingDiagnosis: LinkDiagnosis {
 
   private func renaming(to name: String) -> String {
     guard probe.credentialService != nil else {
+      if InstanceID.matches(name) != InstanceID.matches(probe.nodeName) {
+        return remapping(to: name)
+      }
       return "run `kubewright up` with AWS credentials that allow ec2:DescribeInstances, which"
         + " returns the name \(name); with user data, the instance's role needs this permission"
     }
@@ -113,6 +115,17 @@ struct MappingDiagnosis: LinkDiagnosis {
       ? "restart amazon-ssm-agent on the host, and run `kubewright up` again: the node is named after"
         + " the host's registration in AWS Systems Manager, which has changed"
       : "name the host \(name) in the spec, which sets the kubelet's --hostname-override"
+  }
+
+  /// The remedy if the role's mapping names nodes in one way, and the kubelet in the other.
+  private func remapping(to name: String) -> String {
+    let (type, template): (String, String) =
+      InstanceID.matches(name) ? ("EC2_LINUX", "{{EC2PrivateDNSName}}") : ("EC2", "{{SessionName}}")
+    return "to keep the node's name, map its role with an access entry of the type \(type), or"
+      + " with the username \(Self.namePrefix)\(template) in aws-auth; to join as \(name), run"
+      + " `kubewright up`, but if the node has joined before, first"
+      + " `kubewright reset --host \(expected.host)`, which ends its pods"
+      + (InstanceID.matches(name) ? "; that name needs the external cloud provider" : "")
   }
 
   private func forbidden(_ why: String?) -> Failure {

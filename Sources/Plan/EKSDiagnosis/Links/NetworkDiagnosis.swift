@@ -93,7 +93,8 @@ struct NetworkDiagnosis: LinkDiagnosis {
       return finding(
         "the endpoint's certificate is not signed by the cluster's certificate authority",
         why: message,
-        remedy: "use the endpoint and the certificate authority of the same cluster: aws eks"
+        remedy: "if EKS has replaced the authority, run `kubewright up`. If the spec sets it,"
+          + " use the endpoint and the certificate authority of the same cluster: aws eks"
           + " describe-cluster --name \(Shell.quote(probe.cluster)) --query"
           + " cluster.certificateAuthority.data; a proxy that inspects TLS also causes this error"
       )

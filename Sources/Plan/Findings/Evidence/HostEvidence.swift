@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Facts
+package import PKI
 package import Spec
 package import Values
 
@@ -28,6 +29,8 @@ package struct HostEvidence: Sendable {
   package var strayData: String?
   /// Why the host has not joined its EKS cluster.
   package var joinFaults: [Failure] = []
+  /// The CAs that an EKS worker trusts, and those of its cluster; nil if either is unknown.
+  package var eksAuthorities: (trusted: TrustBundle, published: TrustBundle)?
   /// The last errors of each unit whose log a finding needs.
   package var logs: [String: [String]] = [:]
   /// The errors of the steps that have just failed on the host.

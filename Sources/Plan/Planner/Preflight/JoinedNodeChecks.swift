@@ -2,6 +2,7 @@
 
 import Components
 import Facts
+import PKI
 import Resources
 import Values
 
@@ -22,8 +23,7 @@ struct JoinedNodeChecks {
   private var otherCluster: Failure? {
     guard let server = change(of: "server: ", in: "/etc/kubernetes/kubelet.conf"),
       let authority = contents(of: EKSKubeconfig.authorityPath),
-      TrustedAuthority.certificates(authority.old)
-        .isDisjoint(with: TrustedAuthority.certificates(authority.new))
+      !TrustBundle(authority.old).overlaps(TrustBundle(authority.new))
     else { return nil }
     return Failure(
       .preflight,
@@ -40,10 +40,12 @@ struct JoinedNodeChecks {
   /// The error if the node would be renamed.
   ///
   /// EKS identifies an instance by its EC2 private DNS name, so a change to that name is allowed.
+  /// So is a change to its ID, which only an instance gets that has not joined under another name.
   private var otherName: Failure? {
     guard let name = change(of: "--hostname-override=", in: "/kubelet.service") else { return nil }
     guard membership.hybrid == nil else { return otherHybridName(name.old, name.new) }
-    guard InstanceIdentity.isPrivateDNSName(name.old), !InstanceIdentity.isPrivateDNSName(name.new)
+    guard InstanceIdentity.isPrivateDNSName(name.old), !InstanceIdentity.isPrivateDNSName(name.new),
+      !InstanceID.matches(name.new)
     else { return nil }
     return Failure(
       .preflight,

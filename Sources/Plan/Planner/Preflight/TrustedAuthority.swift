@@ -109,13 +109,6 @@ package enum TrustedAuthority {
 
   /// Returns the certificates in a PEM file, ignoring any comments before them.
   static func certificates(_ text: [UInt8]) -> Set<String> {
-    let begin = "-----BEGIN CERTIFICATE-----"
-    let end = "-----END CERTIFICATE-----"
-    let parts = String(decoding: text, as: UTF8.self).split(separator: end)
-    return Set(
-      parts.compactMap { part in
-        part.firstRange(of: begin).map { part[$0.lowerBound...] + end + "\n" }
-      }
-    )
+    TrustBundle(text).certificates
   }
 }

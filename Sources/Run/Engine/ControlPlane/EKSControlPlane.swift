@@ -30,15 +30,30 @@ struct EKSControlPlane: ControlPlane {
       eks: EKSCredentials(membership, spec: stateReader.cluster.controlPlane.eks ?? EKSSpec()),
       forwards: PortForwards(fleet: stateReader.fleet)
     )
-    isBoot = stateReader.state.path.hasPrefix(HostScript.bootDirectory + "/")
+    isBoot = Self.isBoot(stateReader.state)
+  }
+
+  /// Whether a host applies its user data to itself.
+  private static func isBoot(_ state: StateDirectory) -> Bool {
+    state.path.hasPrefix(HostScript.bootDirectory + "/")
   }
 
   init(recordedBy stateReader: StateReader) async throws {
     let state: StateDirectory = stateReader.state
-    self.init(
-      try await stateReader.discovery.membership(state.facts(), known: state.eks()),
-      stateReader
+    let spec: EKSSpec = stateReader.cluster.controlPlane.eks ?? EKSSpec()
+    let recorded: EKSMembership? = try state.eks()
+    var membership: EKSMembership = try await stateReader.discovery.membership(
+      state.facts(),
+      known: recorded
     )
+    if Self.isBoot(state) {
+      membership = await EKSAuthority.atBoot(membership, recorded: recorded, spec) { _ in }
+    } else if recorded != nil, spec.certificateAuthority == nil,
+      let current = try? await EKSAuthority.published(for: membership, spec)
+    {
+      membership.authority = current
+    }
+    self.init(membership, stateReader)
   }
 
   static func read(
@@ -52,18 +67,28 @@ struct EKSControlPlane: ControlPlane {
     let state = stateReader.state
     let spec = cluster.controlPlane.eks ?? EKSSpec()
     var facts: [String: HostFacts] = hosts.facts
+    let recorded: [String: HostFacts] = (try? state.facts()) ?? [:]
     var identities: AWSIdentities?
     if case .live = source {
-      identities = try await AWSIdentities(
-        spec,
-        completing: &facts,
-        recorded: (try? state.facts()) ?? [:]
-      )
+      identities = try await AWSIdentities(spec, completing: &facts, recorded: recorded)
     }
-    let membership = try await stateReader.discovery.membership(
+    var membership = try await stateReader.discovery.membership(
       facts,
       known: identities == nil ? state.eks() : nil
     )
+    if case .live = source {
+      if isBoot(state) {
+        membership = await EKSAuthority.atBoot(
+          membership,
+          recorded: try state.eks(),
+          spec,
+          events: stateReader.events
+        )
+      }
+      try await InstanceNaming(membership: membership, cluster: cluster)
+        .complete(&facts, recorded: recorded, in: stateReader.fleet)
+      identities?.unnamed.removeAll { facts[$0]?.instance?.naming == .instanceID }
+    }
     var found = Self(membership, stateReader)
     facts.takeNodeAddresses(in: membership)
     let observedState: ObservedState = hosts.with(facts: facts)

@@ -56,6 +56,7 @@ package struct EvidenceReader: Sendable {
     if let clients = login.value {
       nodes = try await addAPI(to: &evidence, clients)
       try await addJoinFaults(to: &evidence, clients)
+      try await addEKSAuthorities(to: &evidence, clients)
       try await addLeases(to: &evidence, clients)
       try await addReturnedHosts(to: &evidence, clients)
       try await addVolumes(to: &evidence, clients)
@@ -209,6 +210,29 @@ package struct EvidenceReader: Sendable {
     evidence.lostVolumes = found.lost
     evidence.unchecked += found.unknown.sorted { $0.key < $1.key }.map {
       "local volumes on \($0.key) (\($0.value.cause))"
+    }
+  }
+
+  private func addEKSAuthorities(to evidence: inout Evidence, _ clients: ClusterClients)
+    async throws
+  {
+    guard let membership = clients.eks?.membership, let spec = cluster.controlPlane.eks else {
+      return
+    }
+    let answer = try await Response(within: .seconds(15)) {
+      try await EKSAuthority.published(for: membership, spec)
+    }
+    guard let published = answer.value.map({ TrustBundle($0) }) else {
+      evidence.unchecked.append("whether EKS has a new CA (\(answer.error ?? ""))")
+      return
+    }
+    let workers: [String] = evidence.hosts.filter { $0.runs("kubelet") == true }.map(\.name)
+    let files = try await stateReader.fleet.each(of: workers) {
+      try await $0.output(of: Shell.command(["head", "-c", "65536", EKSKubeconfig.authorityPath]))
+    }
+    for (index, host) in evidence.hosts.enumerated() {
+      guard let text = try? files[host.name]?.get(), !text.isEmpty else { continue }
+      evidence.hosts[index].eksAuthorities = (TrustBundle(text), published)
     }
   }
 

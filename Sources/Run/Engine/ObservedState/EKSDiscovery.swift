@@ -2,7 +2,9 @@
 
 package import AWS
 package import Components
+import EKSDiagnosis
 package import Facts
+import PKI
 import Planner
 package import Spec
 import Transport
@@ -74,7 +76,10 @@ package struct EKSDiscovery: Sendable {
       let authority = try CertificateAuthority.pem(encoded)
       // Reuse the service network that an earlier run may have discovered from EKS.
       let recorded = try state.eks().flatMap { previous in
-        previous.cluster == name && previous.authority == authority ? previous : nil
+        let isSame: Bool =
+          previous.endpoint == endpoint || previous.authority == authority
+          || TrustBundle(previous.authority).overlaps(TrustBundle(authority))
+        return previous.cluster == name && isSame ? previous : nil
       }
       return made(name, region, endpoint, authority, recorded?.serviceNetwork)
     }
@@ -91,7 +96,7 @@ package struct EKSDiscovery: Sendable {
       found.cluster,
       found.region.name,
       found.endpoint,
-      found.certificateAuthority,
+      EKSAuthority.text(of: found.certificateAuthority, keeping: try? state.eks()?.authority),
       found.serviceNetwork,
       minor: found.version,
       remote: found.remoteNodeNetworks
@@ -144,26 +149,44 @@ package struct EKSDiscovery: Sendable {
 }
 
 extension Fleet.Member {
-  /// Adds the host's instance metadata to `probe`, or the reason why it cannot be read.
+  /// Runs `body` with the host's instance metadata and role; `settings` are variables of AWS.
   ///
   /// The metadata service is reachable only from the instance, so a remote host needs an SSH
   /// forward. The service gives the instance's credentials to any caller, so other local users must
   /// not reach the forward.
+  func withInstance<Result: Sendable>(
+    _ eks: EKSSpec,
+    settings: [String: String] = [:],
+    _ body: (AWSContext) async throws -> Result
+  ) async throws -> Result {
+    var options = AWSContext.Options()
+    options.metadata.allowsVersion1 = eks.instanceMetadata == .any
+    options.usesInstanceRole = true
+    options.socket = try await transport.privateForward(to: "169.254.169.254", port: 80)
+    // The local AWS environment variables do not apply to a remote host's metadata service.
+    let environment = options.socket == nil ? ProcessInfo.processInfo.environment : [:]
+    return try await AWSContext.with(
+      options,
+      environment: environment.merging(settings) { $1 },
+      body
+    )
+  }
+
+  /// Adds the host's instance metadata to `probe`, or the reason why it cannot be read.
   func addInstance(to probe: inout ProbeResult, _ eks: EKSSpec, at minor: Minor) async throws {
     // AWS counts requests without a token for audits, so send one only where the kubelet will.
     let asksWithoutToken: Bool = eks.readsMetadataWithoutTokens(at: minor)
     do {
-      var options = AWSContext.Options()
-      options.metadata.allowsVersion1 = eks.instanceMetadata == .any
-      options.socket = try await transport.privateForward(to: "169.254.169.254", port: 80)
-      // The local AWS environment variables do not apply to a remote host's metadata service.
-      let environment = options.socket == nil ? ProcessInfo.processInfo.environment : [:]
-      probe.facts.instance = try await AWSContext.with(options, environment: environment) {
+      var instance: InstanceIdentity = try await withInstance(eks) {
         (aws: AWSContext) async throws -> InstanceIdentity in
         var instance: InstanceIdentity = try await InstanceIdentity(aws.metadata)
         if asksWithoutToken { instance.requiresTokens = try await aws.metadata.requiresTokens() }
         return instance
       }
+      if let node = JoinProbe.joinedName(in: try await output(of: JoinProbe.joinedNameScript)) {
+        instance.takeNaming(from: node)
+      }
+      probe.facts.instance = instance
     } catch let failure as Failure {
       probe.instanceProblem = [failure.what, failure.why].compactMap(\.self)
         .joined(separator: ": ")

@@ -9,8 +9,8 @@ import Values
 extension [String: HostFacts] {
   /// The names of nodes that differ from their host's name, by host name.
   ///
-  /// Only EKS has such nodes: it names them after their instance's private DNS name, or their
-  /// registration in AWS Systems Manager.
+  /// Only EKS has such nodes: it names them after their instance's private DNS name or ID, or
+  /// their registration in AWS Systems Manager.
   package var nodeNames: [String: String] { compactMapValues(\.nodeName) }
 
   /// Gives instances the private DNS name that EC2 reported to an earlier run.
