@@ -88,7 +88,7 @@ package struct InstanceIdentity: Sendable, Equatable, Codable {
 
   /// Sets `naming` from the name of the instance's node.
   package mutating func takeNaming(from node: String) {
-    naming = node == id ? .instanceID : .privateDNSName
+    naming = InstanceID.matches(node) ? .instanceID : .privateDNSName
   }
 
   /// aws:///us-west-2a/i-0abc, as the external cloud provider names nodes.
