@@ -54,8 +54,14 @@ package struct LocalCommand: Sendable, Equatable {
     var changes: [Environment.Key: String?] = ["LC_ALL": "C", "COPYFILE_DISABLE": "1"]
     for (name, value) in environment { changes[Environment.Key(stringLiteral: name)] = value }
     var options = PlatformOptions()
-    options.createSession = hasOwnSession
-    options.teardownSequence = [.gracefulShutDown(allowedDurationToNextStep: .seconds(5))]
+    // A child starts with the default for every signal, so it must not get those that we ignore.
+    options.createSession = hasOwnSession || !IgnoredSignals.atStart.isEmpty
+    options.teardownSequence = [
+      .gracefulShutDown(
+        toProcessGroup: options.createSession,
+        allowedDurationToNextStep: .seconds(5)
+      )
+    ]
     do {
       let result = try await Subprocess.run(
         executable,

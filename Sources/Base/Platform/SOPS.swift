@@ -122,7 +122,9 @@ struct SOPS {
     var signals = sigset_t()
     sigemptyset(&signals)
     posix_spawnattr_setsigmask(&attributes, &signals)
-    for number in [SIGINT, SIGTERM, SIGPIPE] { sigaddset(&signals, number) }
+    for number in Set([SIGHUP, SIGINT, SIGTERM, SIGPIPE]).subtracting(IgnoredSignals.atStart) {
+      sigaddset(&signals, number)
+    }
     posix_spawnattr_setsigdefault(&attributes, &signals)
     posix_spawnattr_setflags(&attributes, Int16(POSIX_SPAWN_SETSIGMASK | POSIX_SPAWN_SETSIGDEF))
     func list(_ texts: [String]) -> [UnsafeMutablePointer<CChar>?] {

@@ -30,7 +30,7 @@ import Testing
       """
       mkfifo pipe && exec 3<>pipe
       dd if=/dev/zero of=pipe oflag=nonblock bs=4096 count=1024 2>/dev/null
-      "$0" schema >&3 &
+      env --default-signal=INT "$0" schema >&3 &
       program=$!
       (
         for try in $(seq 200); do sleep 0.3; kill -INT $program || exit; done
@@ -41,6 +41,25 @@ import Testing
     )
     #expect(outcome.exitCode == 130)
     #expect(outcome.error.contains("interrupted"))
+  }
+
+  /// A child sends the signal to the process group of Kubewright, as a terminal that closes does.
+  @Test(arguments: ["HUP", "INT", "TERM", "QUIT"])
+  func anIgnoredSignalEndsNeitherTheCommandNorItsChildren(name: String) async throws {
+    let outcome = try await shell(
+      """
+      cat >ansible-inventory <<END
+      #!/bin/sh
+      kill -s \(name) -- "-\\$(cat "$PWD/group")" && sleep 1 && exit 7
+      END
+      chmod +x ansible-inventory
+      printf '%s\\n' '[kube_control_plane]' a '[kube_node]' a '[etcd]' a >inventory.ini
+      PATH=$PWD:$PATH https_proxy=http://127.0.0.1:1 setsid -w \\
+        sh -c 'trap "" \(name); echo $$ >group; exec "$0" init --from inventory.ini' "$0"
+      """
+    )
+    #expect(outcome.exitCode == 2)
+    #expect(outcome.error.contains("ansible-inventory exited with 7"))
   }
   #endif
 

@@ -7,6 +7,7 @@ import Synchronization
 /// Handles Ctrl-C: the first one cancels the work, and the second one ends the process.
 ///
 /// SIGTERM and SIGHUP cancel the work too, and end the process if the work does not stop in time.
+/// A signal that was ignored at the start stays ignored.
 final class Interrupts: Sendable {
   private let first = Mutex<ContinuousClock.Instant?>(nil)
   /// A queue with its own thread, which runs even if the work occupies all other threads.
@@ -24,7 +25,8 @@ final class Interrupts: Sendable {
     -> Result
   {
     let interrupts = Interrupts(lastWords: lastWords)
-    let sources = [SIGINT, SIGTERM, SIGHUP].map { number in
+    let numbers: Set<Int32> = Set([SIGINT, SIGTERM, SIGHUP]).subtracting(IgnoredSignals.atStart)
+    let sources = numbers.map { number in
       signal(number, SIG_IGN)
       let source = DispatchSource.makeSignalSource(signal: number, queue: interrupts.queue)
       source.setEventHandler {
