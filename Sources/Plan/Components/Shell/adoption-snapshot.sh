@@ -36,6 +36,7 @@ save_adopted() {
     first=$folder/before-adoption-first.db
     [ ! -e $file ] || [ -e $first ] || ln $file $first || return 1
     mv -f $file.part $file || return 1
+    sync -d $file $folder 2>/dev/null || sync
   fi
   echo $file
 }

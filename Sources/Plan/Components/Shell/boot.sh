@@ -37,6 +37,7 @@ fetch() {
     rm -f "$3.new"
     stop "$1 has the SHA-256 digest $found instead of $2; render the user data again, or restore the file"
   fi
+  sync -d "$3.new" 2>/dev/null || sync
   chmod 0700 "$3.new" && mv -f "$3.new" "$3" || exit 1
 }
 

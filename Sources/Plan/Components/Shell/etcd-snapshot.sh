@@ -51,6 +51,8 @@ digest=$(head -c $((bytes - 32)) "$new.part" | sha256sum)
 end=$(tail -c 32 "$new.part" | od -An -v -tx1 | tr -d ' \n')
 [ "${digest%% *}" = "$end" ] || fail "the new snapshot is damaged"
 mv "$new.part" "$new"
+# It is on the disk before an older one is removed.
+sync -d "$new" "$folder" 2>/dev/null || sync
 echo "$new"
 
 # After a restore, an upgrade begins anew: the way back of an earlier attempt lacks all writes since.
@@ -64,6 +66,7 @@ fi
 # Each minor on the way makes a snapshot, but only the first leads back to the beginning.
 if [ -n "$release" ] && [ ! -e "$folder/before-$release.db" ]; then
   ln "$new" "$folder/before-$release.db"
+  sync -d "$folder" 2>/dev/null || sync
 fi
 find "$folder/" -name 'before-*.db' -mtime +30 -exec rm -f {} +
 

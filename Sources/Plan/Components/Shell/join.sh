@@ -23,6 +23,7 @@ file=$home/.ssh/authorized_keys
   [ ! -e "$file" ] || grep -vxF -e "$keys" "$file" || :
 } >"$file.new"
 chown "$user" "$home/.ssh" "$file.new"
+sync -d "$file.new" 2>/dev/null || sync
 mv "$file.new" "$file"
 if command -v restorecon >/dev/null; then restorecon -R "$home/.ssh"; fi
 

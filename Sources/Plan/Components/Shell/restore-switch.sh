@@ -121,8 +121,11 @@ restore_switch() {
   set_aside
   # For kubewright-etcd-snapshot; a host may have no snapshots.
   touch "$restored_mark" 2>/dev/null
-  [ $# != 0 ] || return 0
-  chown -R etcd:etcd "$beside/$id/data" && mv "$beside/$id/data/member" "$home/member"
+  if [ $# != 0 ]; then
+    chown -R etcd:etcd "$beside/$id/data" && sync && mv "$beside/$id/data/member" "$home/member" || exit 1
+  fi
+  # After a power cut, the previous data must not start again.
+  sync
 }
 
 # restore_undo: puts back the data and the files from before the stop.

@@ -19,6 +19,14 @@ prepare_shared() {
   mkdir -p $shared && chmod 0700 $shared
 }
 
+# set_shared_version NEW: the version is on the disk after its file, and before this returns.
+set_shared_version() {
+  echo "$1" >$shared/version.new || return 1
+  sync -d $shared/version.new $shared 2>/dev/null || sync
+  mv -f $shared/version.new $shared/version || return 1
+  sync -d $shared 2>/dev/null || sync
+}
+
 # commit_shared FORMER NEW FILE: makes the uploaded FILE the version NEW. Exits with 76 if somebody else
 # has stored a version since FORMER, which then stays.
 commit_shared() {
@@ -27,7 +35,7 @@ commit_shared() {
     return 76
   fi
   mv -f "$3" "$shared/$2.age" || return 1
-  echo "$2" >$shared/version.new && mv -f $shared/version.new $shared/version || return 1
+  set_shared_version "$2" || return 1
   for file in "$shared"/*.age "$shared"/*.upload; do
     [ "$file" = "$shared/$2.age" ] || rm -f "$file"
   done
@@ -38,7 +46,7 @@ abandon_shared() {
   for file in "$shared"/*.age; do
     [ ! -e "$file" ] || mv -f "$file" "$file.abandoned" || return 1
   done
-  echo "$1" >$shared/version.new && mv -f $shared/version.new $shared/version
+  set_shared_version "$1"
 }
 
 print_shared() {

@@ -52,5 +52,6 @@ authorize() {
     chmod "$(stat -c %a "$file")" "$new"
     sync "$new" 2>/dev/null || sync
     mv -f "$new" "$file"
+    sync -d "${file%/*}" 2>/dev/null || sync
     ! command -v restorecon >/dev/null || restorecon -R "${KEY_FILE%/*}" || :'
 }

@@ -52,7 +52,7 @@ cached() {
   if [ -f "$4" ] && [ ! -L "$4" ]; then
     sum=$(sha256 <"$4") || return 1
     if [ "${sum%% *}" = "$2" ]; then
-      cp "$4" "$1.new" && mv -f "$1.new" "$1" && return
+      cp "$4" "$1.new" && { sync -d "$1.new" 2>/dev/null || sync; } && mv -f "$1.new" "$1" && return
       rm -f "$1.new"
       return 1
     fi
@@ -68,6 +68,7 @@ cached() {
     refuse "$3 has the SHA-256 digest ${sum%% *} instead of $2"
     return 1
   fi
+  sync -d "$1.new" 2>/dev/null || sync
   mv -f "$1.new" "$1"
 }
 

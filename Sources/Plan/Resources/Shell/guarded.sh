@@ -23,5 +23,7 @@ hold_host() {
 
 # identify ID HOST
 identify() {
-  printf '%s %s\n' "$1" "$2" >"$state/identity.new" && mv -f "$state/identity.new" "$state/identity"
+  printf '%s %s\n' "$1" "$2" >"$state/identity.new" || return 1
+  sync -d "$state/identity.new" 2>/dev/null || sync
+  mv -f "$state/identity.new" "$state/identity"
 }

@@ -33,6 +33,7 @@ overwrite() {
   cp "$1" "$temp.old" || { rm -f "$temp.old"; return 1; }
   cat "$temp" >"$1"
   written=$?
+  sync -d "$1" 2>/dev/null || sync
   [ "$written" -eq 0 ] || cat "$temp.old" >"$1" || return 1
   rm -f "$temp" "$temp.old"
   return "$written"

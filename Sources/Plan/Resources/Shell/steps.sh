@@ -69,8 +69,8 @@ claim() {
       exit 77
       ;;
   esac
-  { printf '%s\n' "$owner" >"$state/owner.new" && mv -f "$state/owner.new" "$state/owner"; } \
-    || stop "cannot write $state/owner"
+  { printf '%s\n' "$owner" >"$state/owner.new" && { sync -d "$state/owner.new" 2>/dev/null || sync; } \
+    && mv -f "$state/owner.new" "$state/owner"; } || stop "cannot write $state/owner"
 }
 
 # step ID FUNCTION
