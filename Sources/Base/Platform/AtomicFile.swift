@@ -58,13 +58,7 @@ package enum AtomicFile {
         try check(rename(temporary(path), path))
       }
       guard isSynced else { return }
-      for directory in Set(files.map { directory(of: $0.path) }) {
-        let descriptor = try FileDescriptor.open(directory, .readOnly, options: .closeOnExec)
-        // Some file systems cannot sync directories.
-        try descriptor.closeAfter {
-          if fsync(descriptor.rawValue) != 0, errno != EINVAL { throw Errno(rawValue: errno) }
-        }
-      }
+      for directory in Set(files.map { Disk.directory(of: $0.path) }) { try Disk.flush(directory) }
     } catch {
       for file in files { unlink(temporary(file.path)) }
       throw Failure(
@@ -74,11 +68,6 @@ package enum AtomicFile {
         remedy: "free some space, or correct the permissions of its directory"
       )
     }
-  }
-
-  private static func directory(of path: String) -> String {
-    guard let slash = path.lastIndex(of: "/") else { return "." }
-    return slash == path.startIndex ? "/" : String(path[..<slash])
   }
 
   private static func temporary(_ path: String) -> String { "\(path).\(getpid()).tmp" }

@@ -199,7 +199,7 @@ package struct EncryptedFile: Sendable {
         )
         return try output.closeAfter { try body(input, output) }
       }
-      guard rename(part, target) == 0 else { throw Errno(rawValue: errno) }
+      try Disk.settle(part, at: target)
       return result
     } catch {
       try? FileManager.default.removeItem(atPath: part)

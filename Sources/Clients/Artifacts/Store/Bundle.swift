@@ -94,7 +94,7 @@ struct Bundle: Sendable {
       throw failure
     }
     try check(part)
-    try LocalFile.move(part, to: directory)
+    try LocalFile.settle(part, at: directory)
     return directory
   }
 

@@ -74,15 +74,9 @@ enum LocalFile {
     try AtomicFile.write(bytes, to: path, mode: 0o644)
   }
 
-  /// Moves the file at `source` to `target` after syncing it to disk.
+  /// Moves the file or tree at `source` to `target` after syncing it to disk.
   static func settle(_ source: String, at target: String) throws {
-    do {
-      let descriptor = try FileDescriptor.open(source, .readOnly)
-      try descriptor.closeAfter {
-        guard fsync(descriptor.rawValue) == 0 else { throw Errno(rawValue: errno) }
-      }
-      guard rename(source, target) == 0 else { throw Errno(rawValue: errno) }
-    } catch {
+    do { try Disk.settle(source, at: target) } catch {
       throw Failure(.state, "cannot move \(source) to \(target)", why: Failure.reason(of: error))
     }
   }

@@ -80,7 +80,7 @@ extension ArtifactStore {
       try LocalFile.move("\(work)/\(name)", to: "\(work)/\(name).\(digest.hex)")
     }
     do {
-      try LocalFile.move(work, to: directory)
+      try LocalFile.settle(work, at: directory)
     } catch  where LocalFile.exists(directory) {
       return
     }

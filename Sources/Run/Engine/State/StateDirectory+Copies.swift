@@ -44,7 +44,10 @@ extension StateDirectory {
     let copy = StateDirectory(path: "\(directory)/\(Self.archiveName)")
     let record = try read()
     try Self.make(copy.path)
-    try copy.replaceKeys { try FileManager.default.copyItem(atPath: pki, toPath: $0) }
+    try copy.writingKeys {
+      try Self.discard(copy.pki)
+      try FileManager.default.copyItem(atPath: pki, toPath: copy.pki)
+    }
     try copy.update { $0 = record }
   }
 
@@ -91,18 +94,26 @@ extension StateDirectory {
     }
     try update { $0 = record }
     // Install the keys last, because a directory with keys counts as complete.
-    try replaceKeys { try FileManager.default.moveItem(atPath: copy.pki, toPath: $0) }
-  }
-
-  private func replaceKeys(_ write: (String) throws -> Void) throws {
-    do {
+    try writingKeys {
       // Two renames replace the keys, because commands that only read take no lock.
       let (new, old): (String, String) = (pki + ".new", pki + ".old")
-      for rest in [new, old] { try? FileManager.default.removeItem(atPath: rest) }
-      try write(new)
+      for rest in [new, old] { try Self.discard(rest) }
+      try FileManager.default.moveItem(atPath: copy.pki, toPath: new)
+      try Disk.settle(new)
       _ = rename(pki, old)
       try FileManager.default.moveItem(atPath: new, toPath: pki)
-      try? FileManager.default.removeItem(atPath: old)
+      try Disk.settle(pki)
+      try Self.discard(old)
+    }
+  }
+
+  private static func discard(_ path: String) throws {
+    if access(path, F_OK) == 0 { try FileManager.default.removeItem(atPath: path) }
+  }
+
+  private func writingKeys(_ write: () throws -> Void) throws {
+    do {
+      try write()
       StateOwner.keep(pki)
     } catch {
       throw Failure(.state, "cannot write \(pki)", why: Failure.reason(of: error))
@@ -119,6 +130,7 @@ extension StateDirectory {
     let directory = "\(path)/unshared-\(try digest().short)"
     try Self.make(directory)
     try export(into: directory)
+    try writingKeys { try Disk.settle(directory) }
     return directory
   }
 

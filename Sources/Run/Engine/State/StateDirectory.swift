@@ -152,8 +152,8 @@ package struct StateDirectory: Sendable {
     do { return try FileLock(path + "/lock", isReadOnly: true) == nil } catch { return false }
   }
 
-  /// Whether this user cannot change the existing directory.
-  package var isReadOnly: Bool { exists && access(path, W_OK) != 0 }
+  /// Whether this user cannot change the existing directory, or its disk is full.
+  package var isReadOnly: Bool { exists && !Disk.acceptsFiles(in: path) }
 
   /// Locks the cluster against other runs until the lock is released; they see the `holder`.
   /// - Throws: `Failure` (`locked`) if another run holds the lock.

@@ -117,6 +117,7 @@ extension SavedFiles {
     guard !paths.isEmpty else { return }
     let spec: String = "\(state.specDirectory)/\(ClusterBackup.spec)"
     _ = try Self(in: state.path, besideSpec: spec).save(paths, preferring: nil)
+    try Disk.settle("\(state.path)/\(name)")
     StateOwner.keep("\(state.path)/\(name)")
   }
 
@@ -131,6 +132,7 @@ extension SavedFiles {
       atPath: "\(directory)/\(name)",
       toPath: "\(state.path)/\(name)"
     )
+    try Disk.settle("\(state.path)/\(name)")
     StateOwner.keep("\(state.path)/\(name)")
   }
 

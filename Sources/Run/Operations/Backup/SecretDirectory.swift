@@ -19,7 +19,8 @@ package struct SecretDirectory: Sendable {
   /// Runs `body` with the absolute path of a new directory, and removes it even if this process is
   /// killed.
   ///
-  /// The directory is beside the state of the spec's cluster, or in `$TMPDIR` if that is read-only.
+  /// The directory is beside the state of the spec's cluster, or in `$TMPDIR` if that is read-only
+  /// or full.
   package static func with<Result>(
     besideSpec spec: String,
     _ body: (String) async throws -> Result
@@ -65,7 +66,7 @@ package struct SecretDirectory: Sendable {
     }
     newParent = isNew ? parent : nil
     var prefix = ".work-"
-    if access(parent, W_OK) != 0 {
+    if !Disk.acceptsFiles(in: parent) {
       prefix = "kubewright-work-"
       parent = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
     }

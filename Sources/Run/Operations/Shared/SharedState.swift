@@ -5,6 +5,7 @@ import Components
 import Engine
 import PKI
 import Planner
+import Platform
 import Spec
 import Transport
 package import Values
@@ -140,7 +141,11 @@ package struct SharedState: Sendable {
     let key = try JSONDecoder().decode(EncryptedFile.Key.self, from: record.key)
     let outcomes = try await SecretDirectory.with(beside: state) { directory in
       let file = "\(directory)/state.age"
-      try Data("\(version)".utf8).write(to: URL(filePath: "\(directory)/\(Self.versionFile)"))
+      try AtomicFile.write(
+        Array("\(version)".utf8),
+        to: "\(directory)/\(Self.versionFile)",
+        isSynced: false
+      )
       for warning in try SavedFiles.saveAgreed(of: state, in: directory) {
         await session.events(.note("warning: \(warning)"))
       }

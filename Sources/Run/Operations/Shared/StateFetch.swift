@@ -35,7 +35,8 @@ struct StateFetch: Sendable {
 
   /// Returns the newest state for a command that does not hold the servers' lock.
   ///
-  /// If the directory is read-only, or a run is using it, the result is a view of a temporary copy.
+  /// If the directory is read-only or full, or a run is using it, the result is a view of a temporary
+  /// copy.
   func refresh(isLocked: Bool = false) async throws -> (state: StateDirectory, freshness: Freshness)
   {
     guard try state.shared() != nil else { return (state, .current) }
@@ -55,6 +56,9 @@ struct StateFetch: Sendable {
       return (state.viewing(found.copy), freshness)
     } catch let failure as Failure {
       return (state, .behind(failure))
+    } catch let error as CocoaError {
+      let why: String = Failure.reason(of: error)
+      return (state, .behind(Failure(.state, "cannot store the shared state here", why: why)))
     }
   }
 
@@ -174,7 +178,7 @@ struct StateFetch: Sendable {
           + "same command again"
       )
     }
-    try bytes.write(to: URL(filePath: file.path))
+    try AtomicFile.write(Array(bytes), to: file.path, isSynced: false)
     let known: SharedRecord? = try state.shared()
     let key: EncryptedFile.Key
     if let own = known.flatMap({ try? JSONDecoder().decode(EncryptedFile.Key.self, from: $0.key) }),

@@ -1,0 +1,70 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import SystemPackage
+
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
+/// The disks of this machine.
+package enum Disk {
+  /// Enough for some copies of a state directory.
+  private static let room: (bytes: Double, files: Double) = (8 * 1024 * 1024, 512)
+
+  /// Whether this user may write to `directory`, and its disk is not full.
+  package static func acceptsFiles(in directory: String) -> Bool {
+    var disk = statvfs()
+    guard access(directory, W_OK) == 0, statvfs(directory, &disk) == 0 else { return false }
+    // A file system without a limit reports a total of zero.
+    return (disk.f_blocks == 0 || Double(disk.f_bavail) * Double(disk.f_frsize) >= room.bytes)
+      && (disk.f_files == 0 || Double(disk.f_favail) >= room.files)
+  }
+
+  /// Renames a file or a tree, so that a power cut leaves either all of it at `target`, or nothing.
+  ///
+  /// When this returns, an older copy may be deleted.
+  package static func settle(_ source: String, at target: String) throws {
+    try flushContent(of: source)
+    guard rename(source, target) == 0 else { throw Errno(rawValue: errno) }
+    try flush(directory(of: target))
+  }
+
+  /// Waits until a new file or tree would survive a power cut.
+  package static func settle(_ path: String) throws {
+    try flushContent(of: path)
+    try flush(directory(of: path))
+  }
+
+  private static func flushContent(of path: String) throws {
+    var status = stat()
+    guard lstat(path, &status) == 0 else { throw Errno(rawValue: errno) }
+    if status.st_mode & S_IFMT == S_IFDIR {
+      for name in try FileManager.default.contentsOfDirectory(atPath: path) {
+        try flushContent(of: "\(path)/\(name)")
+      }
+    }
+    if [S_IFDIR, S_IFREG].contains(status.st_mode & S_IFMT) { try flush(path) }
+  }
+
+  /// Syncs the content of a file, or the names in a directory.
+  static func flush(_ path: String) throws {
+    let descriptor: FileDescriptor
+    do { descriptor = try .open(path, .readOnly, options: .closeOnExec) } catch Errno
+      .permissionDenied
+    {
+      // A directory for backups may allow only writing.
+      return sync()
+    }
+    try descriptor.closeAfter {
+      // Some file systems cannot sync directories.
+      if fsync(descriptor.rawValue) != 0, errno != EINVAL { throw Errno(rawValue: errno) }
+    }
+  }
+
+  static func directory(of path: String) -> String {
+    guard let slash = path.lastIndex(of: "/") else { return "." }
+    return slash == path.startIndex ? "/" : String(path[..<slash])
+  }
+}
