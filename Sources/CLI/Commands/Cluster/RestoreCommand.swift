@@ -128,15 +128,21 @@ struct RestoreCommand: ConsoleCommand {
       guard !dryRun else { return try await restoreBackup() }
       let saved = SavedFiles(in: directory, besideSpec: spec.path)
       for line in try saved.bringBack() { await console.say(line) }
-      guard access(spec.path, F_OK) == 0 else {
+      if access(spec.path, F_OK) != 0 {
         try Checkout(ofSpec: spec.path).ignoreSecrets()
-        try FileManager.default.copyItem(atPath: "\(directory)/cluster.yaml", toPath: spec.path)
-        await console.say(
-          "\(spec.path) was restored from the backup. The cluster is not restored yet. If the "
-            + "hosts have other addresses now, edit them and controlPlane.endpoint. Then run the "
-            + "same command again."
-        )
-        return
+        let text: Data = try Data(contentsOf: URL(filePath: "\(directory)/cluster.yaml"))
+        try AtomicFile.write(Array(text), to: spec.path)
+        await console.say("\(spec.path) was restored from the backup")
+        // Nobody has seen this spec yet, and its hosts may be those of a cluster that still runs.
+        guard keysOnly else {
+          throw Failure(
+            .preflight,
+            "the cluster is not restored yet",
+            why: "\(spec.path) lists the hosts as they were at the time of the backup",
+            remedy: "if they have other addresses now, edit them and controlPlane.endpoint; then "
+              + "run the same command again"
+          )
+        }
       }
       guard keysOnly else { return try await restoreBackup() }
       try await spec.session(console, locking: lock, needsRelease: false, addresses: .unneeded) {
