@@ -75,26 +75,13 @@ extension EvidenceReader {
   }
 
   /// Checks whether unreachable machines with a Ready node are still running.
-  ///
-  /// A node stays Ready for most of a minute after its machine stops. Only a lease renewal proves
-  /// that the machine runs.
   func addLeases(to evidence: inout Evidence, _ clients: ClusterClients) async throws {
     let hosts: [HostEvidence] = evidence.hosts
     let silent: [Int] = hosts.indices.filter {
       hosts[$0].fault != nil && hosts[$0].node?.isReady == true
     }
     let renews: [Bool] = try await silent.concurrentMap(limit: 64) { index in
-      // A kubelet renews its lease every 10 s.
-      try await Response(within: .seconds(12)) {
-        try await clients.withAnyAPI { api in
-          let node: String = nodeName(hosts[index].name)
-          guard let first = try await api.leaseRenewal(of: node) else { return false }
-          while try await api.leaseRenewal(of: node) == first {
-            try await Task.sleep(for: .seconds(1))
-          }
-          return true
-        }
-      }.value ?? false
+      try await SignsOfLife(clients: clients).renewsLease(nodeName(hosts[index].name))
     }
     for (index, found) in zip(silent, renews) { evidence.hosts[index].renewsLease = found }
   }

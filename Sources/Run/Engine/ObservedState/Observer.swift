@@ -351,6 +351,10 @@ package struct Observer: Sendable {
     machines.skipped = try stateReader.probe.skipped(by: answers, for: intent).merging(failed) {
       $1
     }
+    // A join changes no other member, and must not wait for those that have just left.
+    if intent.reading != .newcomers {
+      machines.skipped = try await stateReader.withWorkingMembers(machines.skipped)
+    }
     for host in machines.skipped.keys { machines.facts[host] = nil }
     if !machines.skipped.isEmpty { machines.recordedFacts = try state.facts() }
     machines.instanceProblems = probes.compactMapValues(\.instanceProblem)

@@ -96,6 +96,7 @@ package struct RebootObserver: Sendable {
         found.manifests[host] = try probe.entries(of: host)
       }
     }
+    found.skipped = try await stateReader.withWorkingMembers(found.skipped)
     return found
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import ClusterAPI
 import Engine
 import Findings
 import Planner
@@ -101,7 +102,8 @@ package struct PatchOperation: Sendable {
       return try await guarded(.editState, from: record) { try $0.set(.idle) }
     case .idle: break
     }
-    guard release != nil || wanted.reboots else { return }
+    let isBehind: Bool = try await hasOutdatedMembers(clients)
+    guard release != nil || isBehind || wanted.reboots else { return }
     let (hosts, findings) = try await StatusOperation(session).run()
     guard !findings.contains(where: \.isAboutAnotherRun) else {
       throw Failure(.locked, "another run is changing this cluster")
@@ -111,16 +113,29 @@ package struct PatchOperation: Sendable {
     if !rebooted.allSatisfy(due.contains) {
       try await MaintenanceStatus.write(rebooted.filter(due.contains), as: .rebooted, to: clients)
     }
-    guard release != nil || !due.allSatisfy(rebooted.contains) else { return }
+    let reboots: Bool = wanted.reboots && !due.allSatisfy(rebooted.contains)
+    // Reboots come first, because a member may stay behind for ever.
+    let target: KubernetesVersion? =
+      release ?? (isBehind && !reboots ? session.cluster.kubernetes.version : nil)
+    guard target != nil || reboots else { return }
     if let blocker = try fault(in: findings) ?? session.refusal(of: .patch)?.what {
       throw Failure(.state, "patches and reboots wait for a healthy cluster", why: blocker)
     }
     try await guarded(.patch, from: record) { operation in
       try await operation.requireNoDrift()
-      guard let release else { return try await operation.reboot(clients) }
+      guard let target else { return try await operation.reboot(clients) }
       let broken: [Finding] = findings.filter { $0.severity == .broken }
-      try await operation.upgrade(to: release, unverified: Set(broken.compactMap(\.host)))
+      try await operation.upgrade(to: target, unverified: Set(broken.compactMap(\.host)))
     }
+  }
+
+  /// Whether a member works with an older kubelet, because it has missed a patch.
+  private func hasOutdatedMembers(_ clients: ClusterClients) async throws -> Bool {
+    let members: [String] = session.cluster.members.filter(\.hasJoined).map(\.name)
+    guard !members.isEmpty else { return false }
+    return try await clients.nodes(members).filter { $0.ready && !$0.isCordonedByOthers }
+      .compactMap { KubernetesVersion.reported($0.kubeletVersion) }
+      .contains { $0 < session.cluster.kubernetes.version }
   }
 
   private var specDigest: Digest { Digest(of: session.specText ?? "") }
@@ -251,6 +266,7 @@ package struct PatchOperation: Sendable {
       timeout: timeout
     )
     var problems: [String] = (regressions ?? []).map(\.description)
+    var missed: [Failure] = []
     switch outcome {
     case .applied(_, let checks, let left), .unchanged(_, let checks, let left):
       // The kinds of these errors tell whether another attempt may reach the hosts.
@@ -258,9 +274,18 @@ package struct PatchOperation: Sendable {
       guard skipped.isEmpty || !problems.isEmpty else { throw Failures(skipped) }
       problems +=
         left.blockers + checks.filter(\.isBroken).map { "\($0.subject): \($0.detail)" }
+      missed = left.brokenMembers.compactMap { left.members[$0] }
     case .declined: break
     }
     try await finish(problems, "the upgrade to \(release)")
+    // The run has ended, so this error halts nothing.
+    guard missed.isEmpty else {
+      throw Failure(
+        .step,
+        "some members have not got Kubernetes \(release)",
+        why: missed.map(\.description).joined(separator: "\n")
+      )
+    }
   }
 
   private func reboot(_ clients: ClusterClients) async throws {
