@@ -44,7 +44,7 @@ extension Evidence {
       PodsNotEnding.self, PodNotSandboxed.self, NodeCordoned.self, WebhookDown.self,
       PodsRejected.self, ServiceNetworkDeleted.self, AddonMissing.self, AddonDown.self,
       ExtensionDown.self, TrafficFails.self,
-      ChecksFail.self, VolumeLost.self, PolicyUnenforced.self, NamespaceStuck.self,
+      ChecksFail.self, VolumeLost.self, PolicyUnenforced.self, NamespaceStuck.self, NodeStuck.self,
       InputChanged.self,
       HostDrift.self,
       MaintenanceStopped.self, PatchesWaiting.self, UserDataOutdated.self, MachineWaiting.self,

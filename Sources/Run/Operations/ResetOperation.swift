@@ -85,6 +85,11 @@ package struct ResetOperation: Sendable {
         }
       }
       try forget(gone, and: lost, reach: reach)
+      let nodes: [String] = plan.steps.compactMap {
+        if case .deleteNode(let node, _) = $0.action { node } else { nil }
+      }
+      let kept: [Failure] = await Deletion.unfinished(ofNodes: nodes, found.clients)
+      guard kept.isEmpty else { throw Failures(kept) }
     }
     return Procedure(plan: plan, steps: [removal])
   }

@@ -283,6 +283,9 @@ struct RuleTests {
       $0.api?.stuckNamespaces = stuck
     },
     Case("namespace-stuck?") { $0.api?.stuckNamespaces = stuck },
+    Case("node-stuck?") {
+      $0.api?.stuckNodes = [APIEvidence.StuckNode(object("Ready", "Unknown"))].compactMap(\.self)
+    },
   ]
 
   static let general: [Case] = [

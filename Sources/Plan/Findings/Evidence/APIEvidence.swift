@@ -9,6 +9,7 @@ package struct APIEvidence: Sendable {
   package var deadWebhooks: [Webhook] = []
   package var deadExtensions: [Extension] = []
   package var stuckNamespaces: [StuckNamespace] = []
+  package var stuckNodes: [StuckNode] = []
   package var addons: [Addon] = []
   /// The titles of the add-ons' objects that do not exist.
   package var missingObjects: [String] = []
@@ -113,6 +114,20 @@ package struct APIEvidence: Sendable {
       else { return nil }
       name = object.objectName
       messages = conditions.compactMap { $0["message"]?.string }
+    }
+  }
+
+  package struct StuckNode: Sendable {
+    let name: String
+    let finalizers: [String]
+
+    /// Returns nil unless the Node is being deleted, and no controller can still be draining it.
+    package init?(_ object: JSONValue) {
+      guard object["metadata"]?["deletionTimestamp"] != nil,
+        !object.conditions(with: "True").contains(where: { $0["type"] == "Ready" })
+      else { return nil }
+      name = object.objectName
+      finalizers = (object["metadata"]?["finalizers"]?.array ?? []).compactMap(\.string)
     }
   }
 

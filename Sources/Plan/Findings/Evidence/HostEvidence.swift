@@ -143,6 +143,7 @@ package struct NodeEvidence: Sendable {
   /// Whether it waits for a cloud controller manager.
   package let isUninitialized: Bool
   let providerID: String?
+  package let deletion: APIEvidence.StuckNode?
   package var stuckPods: [StuckPod] = []
   package var systemPods: [SystemPod] = []
   /// The recent warnings about the node itself, the newest first.
@@ -151,6 +152,7 @@ package struct NodeEvidence: Sendable {
   /// Reads the conditions of a Node object.
   package init(_ node: JSONValue) {
     since = node.readinessChange
+    deletion = APIEvidence.StuckNode(node)
     labels = Set((node["metadata"]?["labels"]?.object ?? [:]).keys)
     let creation: String? = node["metadata"]?["creationTimestamp"]?.string
     created = Int(creation.flatMap(Timestamp.init(rfc3339:))?.seconds ?? 0)

@@ -35,7 +35,9 @@ struct MembershipRemover: Sendable {
   @discardableResult
   func delete(_ node: String, of host: String, machine: String?) async -> Bool {
     do {
-      let result = try await clients.withAnyAPI { try await Self.delete(node, of: machine, $0) }
+      let result = try await clients.withAnyAPI {
+        try await Self.delete(node, of: machine, $0, events)
+      }
       await events(.note("\(host): \(result)"))
       return true
     } catch {
@@ -50,7 +52,13 @@ struct MembershipRemover: Sendable {
   }
 
   /// Deletes a Node, unless its provider ID shows that it now belongs to another instance.
-  static func delete(_ name: String, of machine: String?, _ api: KubernetesAPI) async throws
+  /// - Throws: `Failure` if finalizers keep it.
+  static func delete(
+    _ name: String,
+    of machine: String?,
+    _ api: KubernetesAPI,
+    _ events: @escaping EventSink = { _ in }
+  ) async throws
     -> String
   {
     guard machine == nil || InstanceIdentity.isHostname(name) else {
@@ -65,7 +73,7 @@ struct MembershipRemover: Sendable {
       return "the node \(name) stays, because it belongs to another instance now: "
         + TerminalText.escape(provider)
     }
-    try await api.delete(path)
+    try await Deletion(ofNode: name, api).finish(events)
     return machine == nil ? "its node is deleted" : "its node \(name) is deleted"
   }
 
@@ -75,20 +83,26 @@ struct MembershipRemover: Sendable {
   /// then are alive, and are kept.
   func deleteNodes(except hosts: [String], timeout: Duration) async throws {
     let poll = Poll(until: "the lost nodes are known", timeout: min(timeout, .seconds(90)), events)
+    var deleted: [String] = []
     while true {
       let reason: String?
       do {
-        reason = try await clients.withAnyAPI { api in
+        let round: (deleted: [String], reason: String?) = try await clients.withAnyAPI {
+          [known = deleted] api in
           let others = try await api.nodes().filter { !hosts.contains($0.name) }
-          for node in others where !node.ready {
-            try await api.revokeRights(of: node.name)
-            try await api.delete("/api/v1/nodes/\(node.name)")
-            await events(.stepDone(host: "api", step: "deleted the lost node \(node.name)"))
+          let lost: [String] = others.filter { !$0.ready && !known.contains($0.name) }.map(\.name)
+          for name in lost {
+            try await api.revokeRights(of: name)
+            // The controller of a finalizer may not run before the restore has ended.
+            if try await Deletion(ofNode: name, api).finishOrWarn(within: .zero, events) {
+              await events(.stepDone(host: "api", step: "deleted the lost node \(name)"))
+            }
           }
-          return others.first(where: \.ready).map {
-            "\(TerminalText.escape($0.name)) is still Ready"
-          }
+          let ready: NodeStatus? = others.first(where: \.ready)
+          return (lost, ready.map { "\(TerminalText.escape($0.name)) is still Ready" })
         }
+        deleted += round.deleted
+        reason = round.reason
       } catch let failure as Failure {
         reason = failure.what
       }

@@ -100,6 +100,7 @@ struct APIReader: Sendable {
     reading.api.unenforcedPolicies = reading.take("NetworkPolicy objects", try await policies)
     reading.api.ignoredDeployments = reading.take("controllers", try await ignored)
     for node in try await nodes { reading.nodes[node.status.name] = node }
+    reading.api.stuckNodes = try await nodes.compactMap(\.evidence.deletion)
     if hasServers, reading.nodes.values.contains(where: \.evidence.isUninitialized) {
       let found: Response<[[CloudController]]> = try await optional {
         [try await pods.cloudControllers()]

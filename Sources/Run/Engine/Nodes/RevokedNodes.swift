@@ -73,11 +73,13 @@ package struct RevokedNodes: Sendable {
   /// Deletes the nodes and their pods, which makes the tokens of the pods invalid.
   package func delete() async throws {
     try await clients.withAnyAPI { api in
-      for name in names {
-        try await api.delete("/api/v1/nodes/\(name)")
-        await events(.stepDone(host: name, step: "its node is deleted"))
+      let deletions: [Deletion] = try await names.concurrentMap {
+        try await Deletion(ofNode: $0, api)
       }
       try await deletePods(api)
+      for (name, deletion) in zip(names, deletions) where try await deletion.finishOrWarn(events) {
+        await events(.stepDone(host: name, step: "its node is deleted"))
+      }
     }
   }
 

@@ -103,7 +103,12 @@ package struct OpenGroupClient: Sendable {
   }
 
   /// Deletes a Node, and removes its user from the workers' RBAC bindings.
-  package func deleteNode(_ name: String) async throws {
-    _ = try await clients.withAnyAPI { try await MembershipRemover.delete(name, of: nil, $0) }
+  ///
+  /// It does not wait for finalizers, because machines may be waiting to join.
+  package func deleteNode(_ name: String, _ events: @escaping EventSink) async throws {
+    try await clients.withAnyAPI { api in
+      try await api.revokeRights(of: name)
+      _ = try await Deletion(ofNode: name, api).finishOrWarn(within: .zero, events)
+    }
   }
 }

@@ -24,7 +24,7 @@ struct MemberSetup: Sendable {
   /// It also deletes the keys of all earlier members, so that no successor gets them.
   func remove(_ members: [String: String]) async throws {
     for (name, reason) in members.sorted(by: { $0.key < $1.key }) {
-      try await client.deleteNode(name)
+      try await client.deleteNode(name, session.events)
       await session.events(.note("\(name) is removed: \(reason)"))
     }
     if !members.isEmpty { try session.state.forgetMembers(Array(members.keys), of: cluster()) }

@@ -150,7 +150,7 @@ package struct OpenGroupOperation: Sendable {
           else { throw Failure.overtaken }
         },
         ProcedureStep("remove members") {
-          for name in strays { try await client.deleteNode(name) }
+          for name in strays { try await client.deleteNode(name, session.events) }
           var removals: [String: String] = plan.removals
           for host in broken {
             let fault: String = plan.faults[host.name] ?? ""

@@ -11,12 +11,14 @@ struct NodeApplier: Sendable {
   let planner: NodePlanner
 
   /// Patches the nodes, and deletes the `listed` Nodes of previous workers.
-  func apply(_ listed: [ObjectChange], _ api: KubernetesAPI, events: EventSink) async throws {
+  func apply(_ listed: [ObjectChange], _ api: KubernetesAPI, events: @escaping EventSink)
+    async throws
+  {
     let nodes = try await patch(api, events: events)
     for name in planner.previous
     where nodes[name] != nil && listed.contains(where: { $0.name == "node/\(name)" }) {
       try await api.revokeRights(of: name)
-      try await api.delete("/api/v1/nodes/\(name)")
+      try await Deletion(ofNode: name, api).finish(events)
       await events(.stepDone(host: name, step: "its node is deleted"))
     }
   }

@@ -86,6 +86,7 @@ struct ObjectStepRunner: Sendable {
   private func prune(_ listed: [ObjectChange]) async throws {
     let found: ObjectComparison = try await reader.comparison(of: desired, only: [])
     for kind in found.unreadable { try kind.refuse(listed) }
+    var deletions: [Deletion] = []
     for shown in listed {
       let removal = found.removals.first {
         $0.change.identity == shown.identity && $0.change.action == shown.action
@@ -102,10 +103,12 @@ struct ObjectStepRunner: Sendable {
       } else if shown.phase == .earlyRemovals {
         try await writer(found.prerequisites).delete(removal.path, shown.name, api)
       } else {
-        try await api.delete(removal.path)
+        deletions.append(try await Deletion(of: removal.path, shown.name, api))
       }
       await events(.stepDone(host: "api", step: shown.name))
     }
+    // A later step may release an object, such as a claim that a pod still uses.
+    try await Deletion.finishOrWarn(deletions, events)
   }
 
   /// Removes the fields that Kubewright manages from an object, with an empty server-side apply.

@@ -35,16 +35,7 @@ struct ObjectWriter: Sendable {
 
   /// Deletes the object, and waits for its finalizers.
   func delete(_ path: String, _ title: String, _ api: KubernetesAPI) async throws {
-    let timeout: Duration = Self.timeout * api.client.timeFactor
-    let poll = Poll(until: "\(title) is deleted", timeout: timeout, events)
-    try await api.delete(path)
-    while let present = try await api.get(path) {
-      let finalizers = (present["metadata"]?["finalizers"]?.array ?? []).compactMap(\.string)
-      let why = TerminalText.escape("it has the finalizers \(finalizers.joined(separator: ", "))")
-      guard try await poll.again(why, after: .milliseconds(500)) else {
-        throw Failure(.step, "\(title): cannot replace it", why: why)
-      }
-    }
+    try await Deletion(of: path, title, api).finish(within: Self.timeout, events)
   }
 
   func apply(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
