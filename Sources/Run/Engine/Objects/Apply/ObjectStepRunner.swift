@@ -66,7 +66,8 @@ struct ObjectStepRunner: Sendable {
   private func apply(_ listed: [ObjectChange]) async throws {
     var left = Dictionary(listed.map { ($0.identity, $0) }) { first, _ in first }
     let what = "the API serves all object kinds"
-    let poll = Poll(until: what, timeout: ObjectWriter.timeout * api.client.timeFactor, events)
+    let forKinds: Duration = ObjectWriter.timeout * api.client.timeFactor
+    let poll = Poll(until: what, timeout: forKinds + timeout, events)
     while true {
       let found = try await reader.comparison(of: desired, prunes: false, only: Set(left.keys))
       let pending = try found.pending.sorted { $0.key < $1.key }.flatMap(\.value).filter {
@@ -77,7 +78,10 @@ struct ObjectStepRunner: Sendable {
       // After planning without the API, ignore rejected objects if there are charts. The next plan
       // installs those charts, which may provide what the objects need.
       guard let fault = found.faults.first, !isBlind || desired.releases.isEmpty else { return }
-      guard found.lacksKinds, try await poll.again(fault.what, after: .seconds(2)) else {
+      // The server of an aggregated API also needs the time in which a workload may start.
+      let mayCome: Bool =
+        found.lacksKinds && (poll.elapsed < forKinds || !found.unavailable.isEmpty)
+      guard mayCome, try await poll.again(fault.what, after: .seconds(2)) else {
         throw Failures(found.faults)
       }
     }
