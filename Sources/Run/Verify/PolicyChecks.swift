@@ -39,7 +39,7 @@ struct PolicyChecks: Sendable {
     var checks: [Check] = []
     let attempt = try await Check.run("policy", "NetworkPolicy") {
       let list = try await pods.clients.withAnyAPI {
-        try await $0.get("\(Self.group)/networkpolicies")
+        try await $0.listMetadata("\(Self.group)/networkpolicies") { $0 }
       }
       let count = Self.userPolicies(in: list)
       // bridge and flannel alone do not enforce policies, and EKS's network does not by default.
@@ -52,8 +52,8 @@ struct PolicyChecks: Sendable {
   }
 
   /// Returns the number of policies in `list` that no verification has created.
-  static func userPolicies(in list: JSONValue?) -> Int {
-    (list?["items"]?.array ?? []).count { policy in
+  static func userPolicies(in list: [JSONValue]) -> Int {
+    list.count { policy in
       policy["metadata"]?["namespace"]?.string?.hasPrefix(TestPods.namespacePrefix) != true
     }
   }

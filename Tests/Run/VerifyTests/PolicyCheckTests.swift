@@ -96,7 +96,6 @@ import Values
   ])
   func onlyPoliciesOfUsersCount(namespaces: [String], count: Int) {
     let items = namespaces.map { JSONValue.object(["metadata": ["namespace": .string($0)]]) }
-    #expect(PolicyChecks.userPolicies(in: ["items": .array(items)]) == count)
-    #expect(PolicyChecks.userPolicies(in: nil) == 0)
+    #expect(PolicyChecks.userPolicies(in: items) == count)
   }
 }
