@@ -22,6 +22,22 @@ check() {
     say "FAILED: $what"
     tail -n 40 "$work/check.log" >&2
   fi
+  count_verdicts
+}
+
+verdicts_counted=0
+
+# count_verdicts counts the witness's new verdicts as checks. They are in a file, because commands also run in subshells.
+count_verdicts() {
+  [ -e "$work/verdicts" ] || return 0
+  verdict_number=0
+  while IFS= read -r verdict_line; do
+    verdict_number=$((verdict_number + 1))
+    [ "$verdict_number" -gt "$verdicts_counted" ] || continue
+    case $verdict_line in ok:*) passed=$((passed + 1)) ;; *) failed=$((failed + 1)) ;; esac
+    say "$verdict_line"
+  done <"$work/verdicts"
+  verdicts_counted=$verdict_number
 }
 
 # refuses CODE TEXT COMMAND...: COMMAND exits with CODE, and prints TEXT.
@@ -200,6 +216,7 @@ all_checks_pass() {
 
 # summary prints the last line, and fails if a check has failed.
 summary() {
+  count_verdicts
   rm -rf "$work"
   printf '%s passed, %s failed%s\n' "$passed" "$failed" "${skipped:+, $skipped skipped}"
   [ "$failed" = 0 ]

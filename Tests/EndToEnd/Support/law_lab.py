@@ -1,8 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
-"""The hosts, the cluster and the Deployment on which random-specs checks its laws."""
+"""The hosts, the cluster and the witness on which random-specs checks its laws."""
 
 import contextlib
-import http.client
 import json
 import os
 import re
@@ -17,10 +16,14 @@ from pathlib import Path
 import yaml
 from random_specs import Tree
 from state_differences import States
+from witness import Unwell, Witness
+from witness_lab import WEB_PORT, LabCluster, ask_any, write_steadily
 
 HOSTS = ["node-1", "node-2", "node-3"]
 SUPPORT = Path(__file__).parent
-NODE_PORT, REPLICAS, BUDGET = 30080, 3, 2
+REPLICAS, BUDGET = 3, 2
+# Each draw has this host as a worker.
+VOLUME_HOST = "node-2"
 KINDS = (
     "nodes,namespaces,services,configmaps,secrets,serviceaccounts,deployments,daemonsets,poddisruptionbudgets,"
     "resourcequotas,roles,rolebindings,clusterroles,clusterrolebindings,runtimeclasses,priorityclasses,endpoints"
@@ -50,8 +53,11 @@ class Lab:
         self.site, self.logs = work / "site", work / "logs"
         self.spec = self.site / "cluster.yaml"
         self.logs.mkdir(exist_ok=True)
-        # Pods are found among the processes of this machine, which may run other labs.
-        self.mark = f"web-{os.getpid()}"
+        self.cluster = LabCluster(binary, work / "topology.yaml", self.site, f"witness-{os.getpid()}")
+        self.witness = Witness(self.site, self.cluster)
+        # The faults that the witness has found. They are not raised, because `eventually` would drop them.
+        self.testimony: list[str] = []
+        threading.Thread(target=write_steadily, args=[self.witness], daemon=True).start()
 
     def run(self, words: list[str], text: str = "", is_logged: bool = True) -> Result:
         started = time.monotonic()
@@ -66,7 +72,10 @@ class Lab:
         return result
 
     def kubewright(self, *words: str) -> Result:
-        return self.run([self.binary, *words, "-f", str(self.spec)])
+        result = self.run([self.binary, *words, "-f", str(self.spec)])
+        if result.returncode == 0:
+            self.testimony += [f"after `{' '.join(words)}`: {each}" for each in self.witness.after(list(words)) or []]
+        return result
 
     def must(self, *words: str, law: str) -> None:
         result = self.kubewright(*words)
@@ -133,36 +142,25 @@ class Lab:
         eventually(60, lambda: self.must("status", law="status finds nothing broken"))
 
     def deploy(self) -> None:
-        text = (SUPPORT / "law-workload.yaml").read_text().replace("MARK", self.mark)
-        self.kubectl("apply", "-f", "-", text=text, law="the cluster accepts a Deployment")
-        eventually(120, lambda: self.expect_pods(REPLICAS, "the Deployment starts"))
-
-    def answers(self, address: str) -> bool:
-        connection = http.client.HTTPConnection(address, NODE_PORT, timeout=2)
+        law = "the witness starts"
+        (self.cluster.state,) = (config.parent for config in self.site.glob(".kubewright/*/admin.conf"))
+        self.kubectl("create", "secret", "generic", "web", "--from-literal=word=first", law=law)
         try:
-            connection.request("GET", "/hostname")
-            return connection.getresponse().status == 200
-        except (OSError, http.client.HTTPException):
-            return False
-        finally:
-            connection.close()
-
-    def running_pods(self) -> int:
-        """Counts the pods by their processes: the API shows the pods of a wiped host as running, and may be down."""
-        found = subprocess.run(["pgrep", "-f", f"httpd .* {self.mark}$"], capture_output=True, text=True, check=False)
-        pods = set()
-        for process in found.stdout.split():
-            with contextlib.suppress(OSError):
-                pods.add(os.readlink(f"/proc/{process}/ns/net"))
-        return len(pods)
+            self.cluster.create(VOLUME_HOST)
+        except Unwell as fault:
+            raise Broken(law, str(fault)) from fault
+        if faults := self.witness.begin(VOLUME_HOST):
+            raise Broken(law, "\n".join(faults))
 
     def expect_pods(self, count: int, law: str) -> None:
-        """Like a load balancer, the client tries each host before it gives up."""
-        running = self.running_pods()
+        """Counts the pods by their processes: the API shows the pods of a wiped host as running, and may be down."""
+        running = len(self.cluster.processes("-h /tmp"))
         if running < count:
             raise Broken(law, f"{running} of {REPLICAS} pods run")
-        if not any(self.answers(address) for address in self.addresses):
-            raise Broken(law, "no host answers at the Service's node port")
+        try:
+            ask_any(self.addresses, WEB_PORT, "/")
+        except Unwell as fault:
+            raise Broken(law, f"no host answers at the Service's node port: {fault}") from fault
 
     @contextlib.contextmanager
     def watching(self) -> Iterator[list[str]]:
@@ -191,6 +189,7 @@ class Lab:
         law = "the cluster survives a reboot of all hosts"
         with ThreadPoolExecutor() as pool:
             list(pool.map(lambda host: self.lab("reboot", host), HOSTS))
+        self.witness.note_lab(["lab", "reboot", *HOSTS])
         eventually(240, lambda: self.expect_pods(REPLICAS, law))
         eventually(120, lambda: self.must("status", law=law))
         self.must("verify", law=law)

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
-# A cluster with a past: charts, SOPS, shared state, an upgrade, a rotated key and a rotated CA. Source this file after
-# workloads.sh. The script sets `site`, the directory for the lab and the operator's files.
+# A cluster with a past: charts, SOPS, shared state, an upgrade, a rotated key, a rotated CA and the witness. Source
+# this file after workloads.sh. The script sets `site`, the directory for the lab and the operator's files.
 #
 # Each copy of the data has its name as the word of `kept`. Backups are in $site, and snapshots in $copies on node-3.
 #   foreign    a backup and a snapshot of another cluster with the same name
@@ -50,8 +50,8 @@ define_monitors() {
     && within 30 api GET /apis/monitoring.example/v1
 }
 
-# shop_url prints a value with a generated password. It reads all Secrets, so it fails if a key is missing.
-shop_url() { api GET /api/v1/secrets | jq -r '.items[] | select(.metadata.name == "shop") | .data.url | @base64d'; }
+# shop_url prints a value with a generated password. The server reads all Secrets, so it fails if a key is missing.
+shop_url() { api GET '/api/v1/secrets?fieldSelector=metadata.name=shop' | jq -r '.items[].data.url | @base64d'; }
 
 # snapshots prints the paths of the snapshots on all members.
 snapshots() {
@@ -95,6 +95,7 @@ create_lived_in() {
   required "another cluster leaves a backup and a snapshot" save_foreign_cluster
   write_hosts 1.33.4
   required "up creates a cluster of 1.33" up
+  start_witness node-1 "$site/witness"
   required "another tool defines a kind" define_monitors
   write_charts 1.33.4
   required "up installs the charts" up
@@ -120,6 +121,7 @@ copy_lived_in() {
 
 boot_lived_in() {
   start_lab
+  watch_witness "$site/witness"
   required "the cluster has booted" within 120 kept recent
   required "up finishes" up
 }

@@ -1,6 +1,6 @@
 # SPDX-License-Identifier: Apache-2.0
 # The library of the scenarios. A scenario sources this file first, and ends with `finish`. It then has the functions of
-# scripts/lib.sh, checks.sh, lab.sh and spec.sh, and these variables:
+# scripts/lib.sh, checks.sh, lab.sh, spec.sh and witness.sh, and these variables:
 #   scenario      its name, which is also the name of its lab and of its cluster
 #   work          a temporary directory
 #   kubewright    the binary
@@ -14,6 +14,7 @@
 . Tests/EndToEnd/Support/checks.sh
 . Tests/EndToEnd/Support/lab.sh
 . Tests/EndToEnd/Support/spec.sh
+. Tests/EndToEnd/Support/witness.sh
 
 scenario=${0##*/}
 topology=$work/topology.yaml

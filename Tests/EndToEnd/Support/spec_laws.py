@@ -35,7 +35,12 @@ class Trial:
     def say(self, text: str) -> None:
         print(f"seed {self.seed}, {time.monotonic() - self.started:.0f} s: {text}", flush=True)
 
+    def hear_witness(self) -> None:
+        self.expect_nothing("the witness is well after each command that succeeds", self.lab.testimony)
+        self.lab.testimony = []
+
     def begin(self, step: str) -> None:
+        self.hear_witness()
         self.step = step
         self.say(step)
 
@@ -166,6 +171,7 @@ class Trial:
         except Broken as broken:
             self.record(broken)
             self.lab.save_journals()
+        self.hear_witness()
         self.say(f"{len(self.broken)} laws broke; keys: {','.join(sorted(self.used))}")
         return self.broken
 

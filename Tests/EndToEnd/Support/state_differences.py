@@ -15,6 +15,7 @@ RECORDS = [
 
 # The lines that each row of the manual's list allows.
 STAYS = {
+    "data of volumes": [r"\w+ /opt/local-path-provisioner\b"],
     "images that pods pulled": [rf"file {RUNTIME}\S* d", rf"file {RUNTIME}/\S*(\.db|/uuid) "],
     "the system's own records": RECORDS,
     "state of the kernel, until a reboot": [r"file /run/netns d", r"sysctl net\.(netfilter\.|nf_conntrack)"],
@@ -33,6 +34,8 @@ AFTER_CHANGES = [
     r"(link|address|route|sysctl) .*\b(veth[0-9a-f]+|cni0)\b",
     r"rule .*KUBE-(SEP|SVC)-",
     r"Endpoints (?!default/kubernetes )",
+    # The witness keeps writing, and records its pods.
+    r"text /opt/local-path-provisioner/witness/writes:|ConfigMap witness/pods data ",
     # Data, logs, caches, and the records of reboots and restores.
     r"\w+ /var/(lib/(etcd|etcd-snapshots|kubewright/(seals|tmp|prior))|log/kubernetes/audit)/",
     r"\w+ /var/lib/kubelet/\w+_state\b",
