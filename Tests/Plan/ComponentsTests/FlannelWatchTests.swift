@@ -12,6 +12,7 @@ import Testing
     var fixture = Fixture()
     fixture.cluster.network.cni = .flannel
     fixture.cluster.network.flannelBackend = backend
+    fixture.supplied = ["flannel", "flanneld"]
     return fixture
   }
 

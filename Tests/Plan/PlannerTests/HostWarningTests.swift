@@ -85,8 +85,8 @@ import Values
 
   @Test(
     arguments: [
-      (34, "1.6.20", nil), (35, "1.6.20", "1.7"), (35, "1.7.24", nil), (36, "1.7.24", "2.2"),
-      (37, "2.2.1", nil),
+      (34, "1.6.20", nil), (35, "1.7.24", "2.3"), (35, "2.3.0", nil), (36, "2.2.1", "2.3"),
+      (37, "2.3.9", nil),
     ] as [(Int, String, String?)]
   )
   func oldContainerd(_ minor: Int, _ version: String, _ needed: String?) throws {
