@@ -166,6 +166,10 @@ package struct ResetOperation: Sendable {
     }
     guard all else { return }
     try session.state.update { $0.forgetLeftovers() }
+    if !elsewhere {
+      try StateOrigin(session.state).mark()
+      session.state.forgetBackup()
+    }
     for work in unfinished { try end(work, mayRunElsewhere: elsewhere) }
   }
 

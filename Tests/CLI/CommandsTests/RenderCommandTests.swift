@@ -61,7 +61,7 @@ import Foundation
     try #require(outcome.code == 0, "\(outcome.errors)")
     #expect(outcome.errors.contains("holds secrets") && outcome.errors.contains("sample keys"))
     let kept = try FileManager.default.subpathsOfDirectory(atPath: "\(place.path)/.kubewright/one")
-    #expect(Set(kept).isSubset(of: ["facts", "lock", "lock.holder"]), "\(kept)")
+    #expect(Set(kept).isSubset(of: ["facts", "lock", "lock.holder", "origin"]), "\(kept)")
     let keepalived = try place.text(of: "out/hosts/a/rootfs/etc/kubernetes/keepalived.conf")
     #expect(keepalived.contains("interface eth0"))
     #expect(outcome.errors.contains("`restore` needs etcdutl"))

@@ -9,6 +9,12 @@ import Values
 
 @testable import Engine
 
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
 /// A state directory that knows the server a and the worker b, beside a spec with one empty host.
 @Suite struct CopiedDirectoryTests {
   private static func host(_ name: String, login: String, number: UInt32) -> HostSpec {
@@ -18,6 +24,34 @@ import Values
       nodeIP: IPAddress(raw: number),
       roles: name == "b" ? [.worker] : [.controlPlane, .etcd]
     )
+  }
+
+  @Test func aCopyOfUnusedKeysMakesNoCluster() throws {
+    let (first, second) = (try Scratch(), try Scratch())
+    let original = StateDirectory(besideSpec: first.path + "/spec", cluster: "c")
+    let copy = StateDirectory(besideSpec: second.path + "/spec", cluster: "c")
+    try original.create()
+    try first.write("", to: ".kubewright/c/pki/authorities/cluster.crt")
+    try FileManager.default.copyItem(
+      atPath: first.path + "/.kubewright",
+      toPath: second.path + "/.kubewright"
+    )
+    try copy.create()
+    let cluster = ClusterSpec(
+      name: "c",
+      kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
+      controlPlane: ControlPlaneSpec(),
+      hosts: [Self.host("a", login: "a", number: 1)]
+    )
+    func plan(in state: StateDirectory) throws -> EtcdPlan {
+      var found = EtcdObservation()
+      found.hasData = ["a": false]
+      found.hasCopiedKeys = StateOrigin(state).isElsewhere
+      return try EtcdPlan(cluster, found)
+    }
+    #expect(try plan(in: original).record.phase == .bootstrapping)
+    let failure = try #require(throws: Failure.self) { try plan(in: copy) }
+    #expect(failure.description.contains("was copied or moved here"))
   }
 
   @Test(arguments: [("a", 1, false), ("new", 9, true), ("new", 1, true), ("a", 9, true)])

@@ -357,7 +357,7 @@ import Foundation
     func ofRoot() async throws -> String {
       try await Command.run("find", alice.path, "!", "-uid", "4321").output
     }
-    try await Command.run("chown", "4321", alice.path)
+    try await Command.run("chown", "4321", alice.path, alice.path + "/origin")
     _ = try await pull("alice")
     #expect(try await ofRoot() == "")
     try FileManager.default.removeItem(atPath: alice.pki + "/certs")

@@ -7,6 +7,8 @@ import Spec
 /// The observed state of etcd and its hosts, by host name.
 package struct EtcdObservation: Sendable {
   package var record = EtcdRecord()
+  /// Whether the state directory's keys come from a directory in another place.
+  package var hasCopiedKeys: Bool = false
   /// Whether each host has a member's data; hosts that do not answer are missing.
   package var hasData: [String: Bool] = [:]
   /// The servers that the run leaves out.

@@ -78,7 +78,9 @@ package struct EtcdPlan: Sendable {
     }
     guard !holders.isEmpty else {
       try found.requireNoData(gone: gone)
-      guard !record.mayStillRun else { throw EtcdPlanError.keysInUse(by: cluster.name) }
+      guard !record.mayStillRun, !found.hasCopiedKeys else {
+        throw EtcdPlanError.keysInUse(by: cluster.name, mayStillRun: record.mayStillRun)
+      }
       record = record.after(.found(hosts, name: cluster.name))
       return
     }

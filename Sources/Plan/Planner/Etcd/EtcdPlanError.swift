@@ -35,13 +35,16 @@ package enum EtcdPlanError {
   private static let secondCluster: String =
     "for a second cluster, change metadata.name, which gives it keys of its own"
 
-  /// The error for empty hosts beside the state directory of a cluster that was never reset.
-  static func keysInUse(by cluster: String) -> Failure {
-    Failure(
+  /// The error for empty hosts beside keys that another cluster may have.
+  static func keysInUse(by cluster: String, mayStillRun: Bool) -> Failure {
+    let cause: String =
+      mayStillRun
+      ? "\(cluster) was never reset; if it still runs"
+      : "its state directory was copied or moved here; if the original makes a cluster too"
+    return Failure(
       .state,
       "these hosts would form a new, empty cluster with the keys of \(cluster)",
-      why: "\(cluster) was never reset; if it still runs, the administrators of each cluster "
-        + "would control both",
+      why: "\(cause), the administrators of each cluster would control both",
       remedy: Remedy(
         """
         \(secondCluster)

@@ -27,6 +27,7 @@ package struct EtcdObserver: Sendable {
   ) async throws -> EtcdObservation {
     var found = EtcdObservation()
     found.record = try state.etcd()
+    found.hasCopiedKeys = StateOrigin(state).isElsewhere
     found.isInstalled = facts.values.contains { $0.manifestCluster == cluster.name }
     found.snapshotAdvice = HostSnapshot.advice(facts.filter { $1.manifestCluster == cluster.name })
     let known = try state.knownHosts()

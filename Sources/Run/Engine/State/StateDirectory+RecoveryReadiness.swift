@@ -5,6 +5,12 @@ import Planner
 package import Spec
 import Values
 
+#if canImport(FoundationEssentials)
+import FoundationEssentials
+#else
+import Foundation
+#endif
+
 /// The last backup that was made from a state directory.
 ///
 /// It is not part of the record, because a backup must not change shared state.
@@ -20,6 +26,11 @@ extension StateDirectory {
   package func markBackup() throws {
     let mark = LastBackup(time: Timestamp.now().seconds, keys: try lastingKeys())
     try write(try JSONRecord.encode(mark), to: LastBackup.file)
+  }
+
+  /// Forgets the last backup, which has no data of the cluster that follows a reset.
+  package func forgetBackup() {
+    try? FileManager.default.removeItem(atPath: "\(path)/\(LastBackup.file)")
   }
 
   /// Where a copy of the current keys exists; an unreadable file counts as no copy.

@@ -48,6 +48,7 @@ package struct StateDirectory: Sendable {
   package func create() throws {
     let parent = String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
     for directory in [parent, path, path + "/facts"] { try Self.make(directory) }
+    if !hasAuthorities { try StateOrigin(self).mark() }
     // Specs are often shared with git, and the keys must not be.
     let ignored = parent + "/.gitignore"
     if access(ignored, F_OK) != 0 { try AtomicFile.write(Array("*\n".utf8), to: ignored) }
