@@ -68,6 +68,8 @@ struct SourceResult: Sendable {
         + "\(request.version) on \(request.architecture.rawValue)",
       why: reasons.joined(separator: "\n"),
       remedy: checks + remedy
+        + (missing.contains(.kubeRouter)
+          ? "; only NetworkPolicy needs kube-router, and `network.policy: none` does without" : "")
     )
   }
 

@@ -54,7 +54,11 @@ extension Codec where Value == Int {
     let span: String = "from \(range.lowerBound) to \(range.upperBound)"
     let kind: String = unit.isSize ? "a size" : "a duration"
     let noun: String = "a number of \(unit.rawValue) \(span), or \(kind)"
-    let plain: Self = integer(range, noun: "\(noun), such as \(example)")
+    let plain: Self = integer(
+      range,
+      example: unit.count(in: example).map { Int($0) },
+      noun: "\(noun), such as \(example)"
+    )
     let pattern: String = "^([0-9.]+ ?[A-Za-z]+ ?)+$"
     let named: Self = text(noun, example: example, pattern: pattern) { (text) throws(ParseError) in
       guard let count = unit.count(in: text) else { return nil }
