@@ -33,7 +33,11 @@ import Testing
       env --default-signal=INT "$0" schema >&3 &
       program=$!
       (
-        for try in $(seq 200); do sleep 0.3; kill -INT $program || exit; done
+        for try in $(seq 200); do
+          sleep 0.3
+          # Wait until it catches SIGINT, which is the second bit.
+          grep -q '^SigCgt:.*[014589cd]$' /proc/$program/status || kill -INT $program || exit
+        done
         kill -KILL $program
       ) >/dev/null 2>&1 &
       wait $program

@@ -23,7 +23,7 @@ struct DeletionTests {
         ]
       ]
       let answer: JSONValue? = left.withLock { count in
-        guard path.hasPrefix("/api/v1/nodes") else { return nil }
+        guard path.hasPrefix("/api/v1/nodes") else { return [:] }
         guard path.hasPrefix("/api/v1/nodes/b") else { return ["items": [node]] }
         if method == "DELETE" { count = count ?? reads + 1 }
         guard let rest = count else { return node }
