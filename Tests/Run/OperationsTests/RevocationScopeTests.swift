@@ -38,7 +38,7 @@ import Values
     )
     let plan: RotationPlan = RotationPlan(Self.revocation(of: .controlPlane), of: cluster)
     let text: String = plan.text()
-    for words in ["delete all pods of", "6 times: update", "restart all Dep", "delete the node"] {
+    for words in ["delete all pods of", "7 times: update", "restart all Dep", "delete the node"] {
       #expect(text.contains(words))
     }
     #expect(!text.contains("trust a new") && plan.text(isVerbose: true).contains("trust a new"))

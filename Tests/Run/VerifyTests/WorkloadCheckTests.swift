@@ -85,7 +85,7 @@ import Values
   /// Servers run, except on dead and offline nodes, and all other pods have succeeded.
   private static func object(at path: String, dead: Set<String>, offline: Set<String>) -> JSONValue
   {
-    let name = path.split(separator: "/").last.map(String.init) ?? ""
+    let name = path.prefix { $0 != "&" }.split(separator: "/").last.map(String.init) ?? ""
     let node = name.split(separator: "-").last.map(String.init) ?? ""
     if path.hasPrefix("/api/v1/nodes/") {
       let ready: JSONValue = ["type": "Ready", "status": dead.contains(name) ? "Unknown" : "True"]
