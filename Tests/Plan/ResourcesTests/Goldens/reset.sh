@@ -88,8 +88,8 @@ claim() {
       exit 77
       ;;
   esac
-  { printf '%s\n' "$owner" >"$state/owner.new" && mv -f "$state/owner.new" "$state/owner"; } \
-    || stop "cannot write $state/owner"
+  { printf '%s\n' "$owner" >"$state/owner.new" && { sync -d "$state/owner.new" 2>/dev/null || sync; } \
+    && mv -f "$state/owner.new" "$state/owner"; } || stop "cannot write $state/owner"
 }
 
 # step ID FUNCTION
@@ -507,7 +507,9 @@ place_link() {
     [ -L "$1" ] || { refuse "$1 is a directory"; return 1; }
     rm -f "$1" || return 1
   fi
-  mv -f "$temp" "$1" && label "$1"
+  mv -f "$temp" "$1" && label "$1" || return 1
+  # The name is on the disk before a record says that the host has the file.
+  sync -d "${1%/*}/" 2>/dev/null || sync
 }
 
 # label PATH: SELinux goes by the label of the place where a file came to be, which a rename or a link
