@@ -27,9 +27,10 @@ extension Evidence {
         activity.isRunning
         ? "if the problem persists after that run, "
         : left.isBroken ? "fix the other problems; then " : ""
+      let least: Finding.Severity = operation.retiresKeys && !activity.isRunning ? .unsafe : .advice
       var finding: Finding = Self.finding(
         "operation-unfinished",
-        operation.stopsCluster || hidden.isBroken ? .broken : .advice,
+        operation.stopsCluster || hidden.isBroken ? .broken : least,
         operation.summary,
         remedy: "\(condition)run `\(operation.command)`"
       )

@@ -447,6 +447,11 @@ struct RuleTests {
       $0.say("a", "unit kube-apiserver.service inactive unknown")
       $0.say("b", "unit etcd.service failed unknown")
     },
+    Case("operation-unfinished") { $0.evidence.unfinished = [.rotation(.secrets)] },
+    Case("operation-running?, operation-unfinished?") {
+      $0.evidence.unfinished = [.revocation(command: "go")]
+      $0.evidence.activity = .running(by: nil)
+    },
     Case("state-outdated?") { $0.evidence.activity = .outdated },
   ]
 

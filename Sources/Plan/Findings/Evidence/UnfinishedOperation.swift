@@ -59,6 +59,14 @@ package enum UnfinishedOperation: Sendable, Equatable {
   package var isRestore: Bool { if case .restore = self { true } else { false } }
   var stopsCluster: Bool { if case .restore(_, .stopped) = self { true } else { false } }
 
+  /// Whether keys that should be refused may work until it has finished.
+  var retiresKeys: Bool {
+    switch self {
+    case .recovery, .revocation, .rotation: true
+    case .restore, .reboot, .up, .stop, .takeover, .patch, .haltedPatch: false
+    }
+  }
+
   /// Whether `status` reports the operation by itself, and not as a part of one among `all`.
   func isReported(among all: [Self]) -> Bool {
     all.allSatisfy { other in
