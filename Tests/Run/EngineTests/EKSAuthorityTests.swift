@@ -18,10 +18,19 @@ import Values
 
   @Test(
     "workers get other CAs, but not another order",
-    arguments: [(old, old + new, old + new), (old + new, new + old, old + new), (old, new, new)]
+    arguments: [
+      (old + new, new + old, old + new), (new + old, old + new, new + old), (old, new, new),
+    ]
   )
   func bundle(_ known: String, _ published: String, _ wanted: String) throws {
     #expect(try EKSAuthority.bundle(published, at: "https://a", for: membership(known)) == wanted)
+  }
+
+  @Test(arguments: [nil, old])
+  func everyOperatorWritesTheSameFile(_ known: String?) {
+    let text = EKSAuthority.text(of: Self.old + Self.new, keeping: known)
+    #expect(text == EKSAuthority.text(of: Self.new + Self.old, keeping: known))
+    #expect(text.contains(Self.old) && text.contains(Self.new))
   }
 
   @Test func theCAOfAnotherClusterWithTheSameNameIsRefused() {

@@ -42,12 +42,13 @@ enum EKSAuthority {
     return text(of: pem, keeping: membership.authority)
   }
 
-  /// Returns `known` if it has the same CAs.
+  /// Returns `known` if it has the same CAs, and otherwise the same text for each of their orders.
   ///
   /// EKS lists the signing CA first, and a new order is no reason to restart kubelets.
   static func text(of bundle: String, keeping known: String?) -> String {
-    guard let known, TrustBundle(known) == TrustBundle(bundle) else { return bundle }
-    return known
+    let found: TrustBundle = TrustBundle(bundle)
+    if let known, TrustBundle(known) == found { return known }
+    return found.certificates.count > 1 ? found.certificates.sorted().joined() : bundle
   }
 
   /// Returns the membership of a host that applies its user data, with the cluster's current CAs.
