@@ -162,6 +162,7 @@ struct RuleTests {
     },
     Case("state-missing") {
       $0.evidence.missingState = Failure(.state, "no keys", remedy: "get them")
+      $0.say("b", "unit kubelet.service inactive missing")
     },
     Case("certificates-due") {
       $0.api?.expiries = [Expiry(name: "a", daysLeft: -1, isLate: true, others: 0, remedy: "renew")]

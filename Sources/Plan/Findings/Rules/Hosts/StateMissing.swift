@@ -13,6 +13,12 @@ enum StateMissing: Rule {
     }
     guard let failure = evidence.missingState else { return [] }
     let isNew = !evidence.hosts.contains(where: \.runsKubernetes)
-    return [Finding(failure, about: isNew ? .keys : .api)]
+    var finding = Finding(failure, about: isNew ? .keys : .api)
+    // Only the state knows which defaults a cluster keeps, and so which services it should have.
+    finding.explains = evidence.hosts.flatMap { host -> [Subsystem] in
+      guard let sample = host.sample else { return [] }
+      return ServiceMissing.findings(on: host, sample, in: evidence).flatMap(\.explains)
+    }
+    return [finding]
   }
 }
