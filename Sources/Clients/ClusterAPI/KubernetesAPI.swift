@@ -176,7 +176,8 @@ package struct KubernetesAPI: Sendable {
   }
 
   func refused(_ method: String, _ path: String, _ reply: SecureClient.Reply) -> Failure {
-    let message = JSONValue.parse(reply.body)?["message"]?.string ?? String(reply.text.prefix(300))
+    let plain: String = reply.text.prefix(300).split(separator: "\n").joined(separator: " ")
+    let message: String = JSONValue.parse(reply.body)?["message"]?.string ?? plain
     let kind: Failure.Kind =
       switch reply.status {
       case 401: .unauthenticated
