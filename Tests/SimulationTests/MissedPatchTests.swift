@@ -9,11 +9,11 @@ import Values
 
 @Suite(.slow) struct MissedPatchTests {
   @Test func aMemberGetsThePatchThatItHasMissed() async {
-    let release: KubernetesVersion = KubernetesVersion(1, 30, 2)
-    let saturday: Timestamp = Timestamp(seconds: 1_799_460_000)
-    let lane: SerialScheduler = SerialScheduler(shortestSleep: .seconds(30), start: saturday)
+    let release = KubernetesVersion(1, 30, 2)
+    let saturday = Timestamp(seconds: 1_799_460_000)
+    let lane = SerialScheduler(shortestSleep: .seconds(30), start: saturday)
     let edit: @Sendable (inout ClusterSpec) -> Void = { spec in
-      var patches: PatchSpec = PatchSpec()
+      var patches = PatchSpec()
       patches.window = WeeklyWindow("Sat 02:00-08:00") ?? patches.window
       patches.minimumAge = 0
       patches.reboots = false

@@ -21,7 +21,7 @@ struct DiskTests {
   )
   func aFullDiskAcceptsNoFiles(options: String) async throws {
     let scratch: Scratch = try Scratch()
-    let mount: LocalCommand = LocalCommand(
+    let mount = LocalCommand(
       "mount",
       "-t",
       "tmpfs",

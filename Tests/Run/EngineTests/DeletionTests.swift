@@ -10,7 +10,7 @@ import Values
 
 /// An accepted deletion is not a finished one.
 struct DeletionTests {
-  private let said: Recording = Recording()
+  private let said = Recording()
 
   /// Returns an API whose node `b` stays for `reads` requests after its deletion.
   private static func clients(reads: Int, hasSuccessor: Bool = false) -> ClusterClients {
@@ -44,7 +44,7 @@ struct DeletionTests {
   @Test(arguments: [(0, false, true), (3, false, true), (3, true, true), (1000, false, false)])
   func aNodeIsDeletedOnceItIsGone(reads: Int, hasSuccessor: Bool, isGone: Bool) async throws {
     let clients: ClusterClients = Self.clients(reads: reads, hasSuccessor: hasSuccessor)
-    let remover: MembershipRemover = MembershipRemover(clients: clients, events: events)
+    let remover = MembershipRemover(clients: clients, events: events)
     let result: Bool = await Time.$source.withValue(JumpingTime()) {
       await remover.delete("b", of: "b", machine: nil)
     }

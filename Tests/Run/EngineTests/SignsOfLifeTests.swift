@@ -15,7 +15,7 @@ struct SignsOfLifeTests {
   func aMemberThatRefusesSSHIsGoneUnlessItWorks(readyReads: Int, renews: Bool, isGone: Bool)
     async throws
   {
-    var member: HostSpec = HostSpec(
+    var member = HostSpec(
       name: "m",
       ssh: nil,
       nodeIP: IPAddress(raw: 2),
@@ -37,7 +37,7 @@ struct SignsOfLifeTests {
       }
       return SecureClient.Reply(status: 200, body: answer.encoded)
     }
-    let silence: Failure = Failure(.unreachable, "connection refused")
+    let silence = Failure(.unreachable, "connection refused")
     let found: [String: Failure] = try await Time.$source.withValue(JumpingTime()) {
       try await SignsOfLife(clients: clients).correcting(["a": silence, "m": silence])
     }

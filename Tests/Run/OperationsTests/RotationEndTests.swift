@@ -11,7 +11,7 @@ import Values
 
 /// The last phase of a rotation, in which only the hosts still have the old key.
 @Suite struct RotationEndTests {
-  private static let cluster: ClusterSpec = ClusterSpec(
+  private static let cluster = ClusterSpec(
     name: "demo",
     kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
     controlPlane: ControlPlaneSpec(),

@@ -32,7 +32,7 @@ enum FlannelWatch {
     guard applies(context) else { return [] }
     let reason: String = "Restarts flanneld if the node's interface has been made again."
     let text: String = Shell.library(PackageResources.flannel_watch_sh) + "\n"
-    let timer: TimerUnit = TimerUnit(
+    let timer = TimerUnit(
       service: UnitFile(
         name: "kubewright-flannel-watch.service",
         description: "The interface of flanneld",

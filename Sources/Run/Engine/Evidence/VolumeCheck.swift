@@ -45,7 +45,7 @@ package struct VolumeCheck: Sendable {
   package func run(without silent: Set<String> = [], emptied: [String: String] = [:]) async throws
     -> Result
   {
-    var result: Result = Result(volumes: try await boundVolumes())
+    var result = Result(volumes: try await boundVolumes())
     let missing: [String: String]
     (missing, result.unknown) = try await missingPaths(result.volumes, without: silent, on: nodes)
     func cause(_ volume: NodeVolume) -> LostVolume.Cause? {

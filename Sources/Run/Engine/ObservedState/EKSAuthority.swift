@@ -46,7 +46,7 @@ enum EKSAuthority {
   ///
   /// EKS lists the signing CA first, and a new order is no reason to restart kubelets.
   static func text(of bundle: String, keeping known: String?) -> String {
-    let found: TrustBundle = TrustBundle(bundle)
+    let found = TrustBundle(bundle)
     if let known, TrustBundle(known) == found { return known }
     return found.certificates.count > 1 ? found.certificates.sorted().joined() : bundle
   }

@@ -20,7 +20,7 @@ struct SignsOfLife: Sendable {
     try await Response(within: Self.limit) {
       try await clients.withAnyAPI { api in
         guard let first = try await api.leaseRenewal(of: node) else { return false }
-        let poll: Poll = Poll(until: "the lease is renewed", timeout: Self.limit) { _ in }
+        let poll = Poll(until: "the lease is renewed", timeout: Self.limit) { _ in }
         while try await api.leaseRenewal(of: node) == first {
           guard try await poll.again("") else { return false }
         }

@@ -46,7 +46,7 @@ package struct BackupOperation: Sendable {
   {
     try await session.withDirectory(for: "backup", onlyReads: true) { locked in
       try locked.requireCurrent()
-      let before: Self = Self(locked, spec: spec)
+      let before = Self(locked, spec: spec)
       try await before.saveDatabase(to: "\(directory)/\(ClusterBackup.database)")
       let servers: [String: HostFacts] = try await before.controlPlanes()
       let after: ClusterSession = try await locked.current(isLocked: true)

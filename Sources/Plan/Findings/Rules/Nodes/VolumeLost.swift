@@ -42,7 +42,7 @@ package struct LostVolume: Sendable, Equatable {
   var finding: Finding {
     let title: String = "persistentvolume/\(volume.name)"
     let pods: [String] = volume.pods.map { "\(volume.namespace)/\($0.name)" }
-    var finding: Finding = Finding(
+    var finding = Finding(
       .broken,
       host.map { .machine($0, what: title) } ?? .object(title: title),
       "the claim \(volume.claim) has lost its volume",

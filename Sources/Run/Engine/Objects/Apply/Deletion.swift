@@ -72,7 +72,7 @@ package struct Deletion: Sendable {
     _ events: @escaping EventSink
   ) async throws -> [Failure] {
     let limit: Duration = timeout * (all.first?.api.client.timeFactor ?? 1)
-    let poll: Poll = Poll(until: "the deleted objects are gone", timeout: limit, events)
+    let poll = Poll(until: "the deleted objects are gone", timeout: limit, events)
     var open: [Self] = all
     while true {
       var rest: [(deletion: Self, failure: Failure)] = []
