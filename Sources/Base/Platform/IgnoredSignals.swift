@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-/// The signals that whoever started this process has told it to ignore, as `nohup` does.
+/// The signals that the parent process has told this one to ignore, as `nohup` does.
 package enum IgnoredSignals {
   /// Read this before changing how the process handles one of these signals.
   package static let atStart: Set<Int32> = Set(

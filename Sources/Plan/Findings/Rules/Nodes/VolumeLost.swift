@@ -73,7 +73,7 @@ package struct LostVolume: Sendable, Equatable {
     }
   }
 
-  /// No command has the path, because whoever can create a volume chooses it.
+  /// No command has the path, because any user who can create a volume chooses it.
   private var recovery: String {
     switch cause {
     case .nodeGone:
