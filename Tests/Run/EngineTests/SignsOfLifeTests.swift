@@ -11,8 +11,14 @@ import Values
 
 struct SignsOfLifeTests {
   /// `readyReads` is the number of reads that find the node Ready.
-  @Test(arguments: [(9, true, false), (9, false, true), (0, true, true), (1, true, true)])
-  func aMemberThatRefusesSSHIsGoneUnlessItWorks(readyReads: Int, renews: Bool, isGone: Bool)
+  ///
+  /// `renews` is nil if the lease cannot be read.
+  @Test(
+    arguments: [
+      (9, true, false), (9, false, true), (0, true, true), (1, true, true), (9, nil, false),
+    ] as [(Int, Bool?, Bool)]
+  )
+  func aMemberThatRefusesSSHIsGoneUnlessItWorks(readyReads: Int, renews: Bool?, isGone: Bool)
     async throws
   {
     var member = HostSpec(
@@ -24,10 +30,14 @@ struct SignsOfLifeTests {
     member.membership = Membership(group: "pool", providerID: nil, phase: .joined)
     let reads: Mutex<(nodes: Int, leases: Int)> = Mutex((0, 0))
     let clients: ClusterClients = .simulated(joined: [member]) { _, path, _ in
+      guard renews != nil || !path.contains("/leases/") else {
+        return SecureClient.Reply(status: 500, body: ([:] as JSONValue).encoded)
+      }
       let answer: JSONValue = reads.withLock { count in
         guard path.hasPrefix("/api/v1/nodes") else {
           count.leases += 1
-          return ["spec": ["renewTime": .string(renews && count.leases > 3 ? "later" : "first")]]
+          let time = renews == true && count.leases > 3 ? "later" : "first"
+          return ["spec": ["renewTime": .string(time)]]
         }
         count.nodes += 1
         let ready: JSONValue = [

@@ -81,7 +81,7 @@ extension EvidenceReader {
       hosts[$0].fault != nil && hosts[$0].node?.isReady == true
     }
     let renews: [Bool] = try await silent.concurrentMap(limit: 64) { index in
-      try await SignsOfLife(clients: clients).renewsLease(nodeName(hosts[index].name))
+      try await SignsOfLife(clients: clients).renewsLease(nodeName(hosts[index].name)).value == true
     }
     for (index, found) in zip(silent, renews) { evidence.hosts[index].renewsLease = found }
   }

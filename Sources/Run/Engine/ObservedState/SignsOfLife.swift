@@ -12,12 +12,12 @@ struct SignsOfLife: Sendable {
   /// A kubelet renews its lease every 10 s.
   private static let limit: Duration = .seconds(12)
 
-  /// Whether the kubelet of `node` renews its lease now; false if the API does not tell.
+  /// Whether the kubelet of `node` renews its lease now.
   ///
   /// A node stays Ready for most of a minute after its machine stops, so only this proves that the
   /// machine runs.
-  func renewsLease(_ node: String) async throws -> Bool {
-    try await Response(within: Self.limit) {
+  func renewsLease(_ node: String) async throws -> Response<Bool> {
+    try await Response(within: Self.limit * 2) {
       try await clients.withAnyAPI { api in
         guard let first = try await api.leaseRenewal(of: node) else { return false }
         let poll = Poll(until: "the lease is renewed", timeout: Self.limit) { _ in }
@@ -26,18 +26,24 @@ struct SignsOfLife: Sendable {
         }
         return true
       }
-    }.value ?? false
+    }
   }
 
   /// Returns the failures of skipped hosts, in which no member that works counts as gone.
   func correcting(_ skipped: [String: Failure]) async throws -> [String: Failure] {
-    let silent: [String] = try await ready(
-      among: skipped.filter { clients.cluster.kind(of: $0.key).isGone(after: $0.value) }.map(\.key)
-    )
-    let renews: [Bool] = try await silent.concurrentMap(limit: 64) { try await renewsLease($0) }
+    // A run that finds no API reads the hosts again when it has started one.
+    let silent: [String] =
+      try await ready(
+        among: skipped.filter { clients.cluster.kind(of: $0.key).isGone(after: $0.value) }
+          .map(\.key)
+      ) ?? []
+    let renews: [Response<Bool>] = try await silent.concurrentMap(limit: 64) {
+      try await renewsLease($0)
+    }
+    let running: [String] = zip(silent, renews).filter { $0.1.value != false }.map(\.0)
     var all: [String: Failure] = skipped
     // A kubelet that shuts down still renews its lease, but its node is no longer Ready.
-    for name in try await ready(among: zip(silent, renews).filter(\.1).map(\.0)) {
+    for name in try await ready(among: running) ?? running {
       all[name] = Failure(
         .step,
         host: name,
@@ -49,11 +55,12 @@ struct SignsOfLife: Sendable {
     return all
   }
 
-  private func ready(among nodes: [String]) async throws -> [String] {
+  /// Returns nil if the API does not tell.
+  private func ready(among nodes: [String]) async throws -> [String]? {
     guard !nodes.isEmpty else { return [] }
     return try await Response(within: Self.limit) {
       try await clients.nodes(nodes).filter(\.ready).map(\.name)
-    }.value ?? []
+    }.value
   }
 }
 
