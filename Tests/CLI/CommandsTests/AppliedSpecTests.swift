@@ -56,8 +56,9 @@ import Testing
     #expect(reader.errors.contains("its hosts are a") && !reader.errors.contains("are a, b"))
   }
 
-  @Test func commentsAndLoginsAreNoPendingEdits() async throws {
-    let kubewright = try cli(Self.applied.replacing("127.0.0.1:1", with: "127.0.0.1:3") + "# new\n")
+  @Test(arguments: ["# new\n", "  upgrade: {between: {command: 'false'}}\n"])
+  func commentsLoginsAndRulesOfRolloutsAreNoPendingEdits(edit: String) async throws {
+    let kubewright = try cli(Self.applied.replacing("127.0.0.1:1", with: "127.0.0.1:3") + edit)
     let reader = try await kubewright("exec", "c", "--", "true")
     #expect(reader.errors.contains("its hosts are a") && !reader.errors.contains("applied last"))
   }

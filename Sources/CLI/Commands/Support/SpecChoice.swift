@@ -35,11 +35,13 @@ extension SpecSource {
   /// Returns the applied spec of `record`; nil if the valid `file` has no pending edits.
   ///
   /// The file still says how this machine reaches the hosts and the binaries, because that differs
-  /// between operators, and may have changed since the last run.
+  /// between operators, and may have changed since the last run. It also says how hosts may be
+  /// disrupted: `upgrade` installs nothing, and a new check must hold for the very next reboot.
   func applied(in record: StateRecord, insteadOf file: Loaded) throws -> Loaded? {
     guard record.agreedSpec != file.text, let running = try record.runningSpec() else { return nil }
     var spec: ClusterSpec = running.spec.resolvingPaths { resolved($0) }
     spec.artifacts.sources = file.spec.artifacts.sources
+    spec.upgrade = file.spec.upgrade
     let listed: [String: [HostSpec]] = Dictionary(grouping: file.spec.hosts) { $0.name }
     for index in spec.hosts.indices {
       guard let own = listed[spec.hosts[index].name]?.first else { continue }
