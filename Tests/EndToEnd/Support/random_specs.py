@@ -70,6 +70,7 @@ class Generator:
             is_excluded = any(is_below(path, name) for name in EXCLUSIONS)
             if is_excluded == (path in drawn):
                 yield f"{path} is {'both drawn and' if is_excluded else 'neither drawn nor'} excluded"
+        yield from (f"{key} has no value to draw" for key in VALUES if not self.values[key])
         known = [*self.fields, *(f"{path}={word}" for path in self.fields for word in self.words(path))]
         for name in [*VALUES, *ALWAYS, *EXCLUSIONS]:
             if not any(is_below(path, name) for path in known):

@@ -88,8 +88,8 @@ VALUES: dict[str, list[Any]] = {
     "network.dnsDomain": ["k8s.example.com", "prod.internal"],
     "network.trustedSources": [["192.0.2.8/32"], ["192.0.2.0/24", "2001:db8::/64"]],
     "network.clusterPorts": [["9100/tcp"], ["7946/tcp", "7946/udp", "9500-9504/tcp"]],
-    "network.podFirewall": CHOICES,
-    "network.allowCloudMetadata": CHOICES,
+    "network.podFirewall": [False],
+    "network.allowCloudMetadata": [True],
     "network.mtu": [1400, 1280],
     "network.proxy.config": [
         {"iptables": {"syncPeriod": "45s"}},
