@@ -24,4 +24,14 @@ import Foundation
     let mode = try FileManager.default.attributesOfItem(atPath: path)[.posixPermissions]
     #expect(mode as? Int == 0o600)
   }
+
+  @Test(arguments: [1, 3])
+  func aPlanOfAnotherFormatApprovesNothing(format: Int) throws {
+    let scratch = try Scratch()
+    defer { scratch.remove() }
+    let text = #"{"format": \#(format), "cluster": "a", "spec": "\#(Digest(of: ""))", "items": {}}"#
+    try scratch.write(text, to: "plan.json")
+    let failure = #expect(throws: Failure.self) { try SavedPlan(file: "\(scratch.path)/plan.json") }
+    #expect(failure?.why == "it has the format \(format), and this version reads 2")
+  }
 }

@@ -47,27 +47,6 @@ struct ReviewTests {
     #expect(saved.agreement.news(in: Self.plan(files, unit: unit)) == lines)
   }
 
-  @Test func aPlanOfFormat1StillCounts() throws {
-    let text = """
-      {"format": 1, "cluster": "demo", "spec": "\(Digest(of: "spec"))",
-       "items": {"v1 h unit:a.service": {"action": "start"}, "host c": {"action": "remove"},
-         "v1 h file:/a": {"action": "update", "summary": "content sha256:0a -> sha256:6b",
-           "diff": "\(Digest(of: "1"))"}}}
-      """
-    let saved = try JSONDecoder().decode(SavedPlan.self, from: Data(text.utf8))
-    let other = Self.plan(["/a": "2"])
-    #expect(saved.agreement.news(in: other) == ["changed: v1 h file:/a  other contents"])
-    var plan = Self.plan(["/a": "1"], unit: .restart)
-    for addition in [Addition.command, .reset, .loss] { addition.add(to: &plan) }
-    #expect(saved.agreement.news(in: plan) == [])
-    Addition.drain.add(to: &plan)
-    #expect(saved.agreement.news(in: plan) == ["new: v1 h  drain"])
-    var job = ObjectChange(action: .create, name: "job/a", summary: "", reason: "")
-    job.runsOrReplaces = true
-    plan.stages.append(PlannedStage(stage: .addons, objects: [job]))
-    #expect(saved.agreement.news(in: plan).last == "new: v1 job/a  run or replace")
-  }
-
   enum Addition: CaseIterable {
     case command, reset, loss, drain, noDrain, deletion
 

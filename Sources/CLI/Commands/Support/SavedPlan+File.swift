@@ -15,17 +15,17 @@ extension SavedPlan {
     var format: Int
   }
 
-  /// - Throws: `Failure` (`invalidInput`) if the file has no plan of a format that this version
-  ///   supports.
+  /// - Throws: `Failure` (`invalidInput`) if the file has no plan of the current format.
   init(file: String) throws {
     let remedy = "write one with `kubewright plan --save FILE`"
     let data = Data(try UserFile.text(file, limit: .manifest, what: "plan", remedy: remedy).utf8)
-    if let format = try? JSONDecoder().decode(Header.self, from: data).format, format > Self.format
+    if let format = try? JSONDecoder().decode(Header.self, from: data).format, format != Self.format
     {
       throw Failure(
         .invalidInput,
-        "a newer Kubewright has written \(file)",
-        remedy: "apply a plan with the Kubewright version that saved it"
+        "another version of Kubewright has written \(file)",
+        why: "it has the format \(format), and this version reads \(Self.format)",
+        remedy: "review the plan again: kubewright plan --save \(Shell.quote(file))"
       )
     }
     do {

@@ -32,7 +32,7 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   package let cluster: String
   /// The digest of the spec's text.
   package let spec: Digest
-  /// nil if the spec names no files, and in format 1.
+  /// nil if the spec names no files.
   package let files: KeyedDigest?
   /// The digest of the files that had been applied last when this plan was saved.
   package var formerFiles: KeyedDigest?
@@ -62,38 +62,12 @@ package struct SavedPlan: Sendable, Equatable, Codable {
   }
 
   /// The changes that this plan approves.
-  ///
-  /// Format 1 lists no commands and no losses, so it approves all of them.
-  package var agreement: ApprovedChanges {
-    let items: [String: Effect.Item] = items.mapValues(Self.withoutCheckoutPath)
-    guard format < 2 else { return ApprovedChanges(items: items) }
-    return ApprovedChanges(items: items.mapValues(Self.converted), blanket: [.consequence])
-  }
+  package var agreement: ApprovedChanges { ApprovedChanges(items: items) }
 
   /// The approved changes when an interrupted run of this spec is resumed.
   package var continuedAgreement: ApprovedChanges {
     var continued: ApprovedChanges = agreement
     continued.interruptedWithout = Set(unseenHosts ?? [])
     return continued
-  }
-
-  /// Drops the summary of an item that names a local chart by its absolute path.
-  ///
-  /// Earlier Kubewright versions saved such paths. `files` still covers the chart's content.
-  private static func withoutCheckoutPath(_ item: Effect.Item) -> Effect.Item {
-    guard ["install /", "upgrade to /"].contains(where: (item.summary ?? "").hasPrefix) else {
-      return item
-    }
-    return Effect.Item(action: item.action)
-  }
-
-  /// Converts an item of format 1, which has content digests both in `diff` and in `summary`.
-  ///
-  /// The item of a secret file has no `diff`, so it is not converted, and needs another review.
-  private static func converted(_ item: Effect.Item) -> Effect.Item {
-    guard item.diff != nil else { return item }
-    var item = item
-    item.summary?.replace(/^content sha256:\w+ -> sha256:\w+/, with: "other contents")
-    return item
   }
 }

@@ -29,7 +29,7 @@ package struct ReviewedPlan: Sendable {
       throw refusal("the spec has changed since the plan was saved")
     }
     guard let seal = plan.files else {
-      if plan.format == 1 || contents.isEmpty { return }
+      if contents.isEmpty { return }
       throw refusal("it does not cover the files that the spec names")
     }
     let key = session.sealKey
