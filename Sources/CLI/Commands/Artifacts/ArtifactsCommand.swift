@@ -149,13 +149,10 @@ struct ArtifactsFetchCommand: ConsoleCommand {
   @Option(help: ArgumentHelp("A directory of binaries.", valueName: "dir"))
   var directory: String?
 
-  @Option(help: .hidden)
-  var folder: String?
-
   func run(_ console: Console) async throws {
     let request = try options.request()
     let sources: [ArtifactSource] =
-      (directory ?? folder).map { [.directory($0)] } ?? mirror.map { [.mirror($0)] } ?? [.published]
+      directory.map { [.directory($0)] } ?? mirror.map { [.mirror($0)] } ?? [.published]
     let events = console.artifactEvents
     let stored = try await store().ensure(request, sources: sources, progress: events)
     try await store().confirm(stored, request, sources: sources, progress: events)

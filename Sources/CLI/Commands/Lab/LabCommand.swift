@@ -22,7 +22,7 @@ struct LabCommand: AsyncParsableCommand {
     subcommands: [
       LabUpCommand.self, LabDownCommand.self, LabStatusCommand.self, LabExecCommand.self,
       LabRebootCommand.self, LabKillCommand.self, LabCutCommand.self, LabReconnectCommand.self,
-      LabMendCommand.self, LabSpecCommand.self, LabDrawCommand.self,
+      LabSpecCommand.self, LabDrawCommand.self,
     ]
   )
 }
@@ -313,16 +313,4 @@ struct LabReconnectCommand: ConsoleCommand {
   func run(_ console: Console) async throws {
     try await LabCables(lab: topology.lab(console)).reconnect(end)
   }
-}
-
-/// The previous name of `lab reconnect`.
-struct LabMendCommand: ConsoleCommand {
-  static let configuration: CommandConfiguration = CommandConfiguration(
-    commandName: "mend",
-    shouldDisplay: false
-  )
-
-  @OptionGroup var command: LabReconnectCommand
-
-  func run(_ console: Console) async throws { try await command.run(console) }
 }
