@@ -30,20 +30,16 @@ import Values
     #expect(try !fixture.resources("alpha").text(unit).contains("ExecStartPre"))
   }
 
-  /// The kernel should end pods before them when memory runs out, but that is worth no restart.
+  /// The kernel should end pods before them when memory runs out.
   @Test(arguments: ["etcd", "kube-apiserver", "kube-controller-manager", "kube-scheduler"])
-  func serversFromBeforeKeepTheirUnit(_ name: String) throws {
+  func serversWithoutAnOOMScoreGetOne(_ name: String) throws {
     let path = "/etc/systemd/system/\(name).service"
     let file = try #require(try Fixture().resources("alpha").file(path))
     let text = String(decoding: file.bytes, as: UTF8.self)
     let previous = text.replacing("OOMScoreAdjust=-997\n", with: "")
     #expect(previous != text)
-    func kept(_ present: String) -> File {
-      let digest = Digest(of: Array(present.utf8)).hex
-      return file.keeping(Observation(exists: true, attributes: ["sha256": digest]))
-    }
-    #expect(kept(previous).bytes == Array(previous.utf8))
-    #expect(kept(previous + "#").bytes == file.bytes)
+    let found = Observation(exists: true, attributes: ["sha256": Digest(of: previous).hex])
+    #expect(file.keeping(found).bytes == file.bytes)
   }
 
   @Test func onlyNodesChangeInTheStageWorkers() throws {

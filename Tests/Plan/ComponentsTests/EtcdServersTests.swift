@@ -48,16 +48,14 @@ import Values
     #expect(Array(lines.dropFirst(5)) == wanted)
   }
 
-  /// Even older units also lack the line for the OOM score.
-  @Test(arguments: [true, false], ["OOMScoreAdjust=-997\n", ""])
-  func theListOfAllMembersStaysDuringAnOutage(_ hasOutage: Bool, _ score: String) throws {
+  @Test(arguments: [true, false])
+  func theListOfAllMembersStaysDuringAnOutage(_ hasOutage: Bool) throws {
     var context = fixture().context("m2")
     context.hasOutage = hasOutage
     let resources = try DesiredState.resources(for: context)
     let file = try #require(resources.file("/etc/systemd/system/kube-apiserver.service"))
     let text = String(decoding: file.bytes, as: UTF8.self)
       .replacing(Self.name, with: "10.0.0.1:2379,https://10.0.0.3")
-      .replacing("OOMScoreAdjust=-997\n", with: score)
     let present: [UInt8] = Array(text.utf8)
     let found = Observation(exists: true, attributes: ["sha256": Digest(of: present).hex])
     let isKept = file.keeping(found).bytes == present

@@ -91,7 +91,7 @@ import Values
     let commands = lines.filter { $0.hasPrefix("ExecStart=") || $0.hasPrefix("ExecReload=") }
     #expect(commands.count > 1 && commands.allSatisfy { $0.contains("=/usr/bin/env ") })
     #expect(lines.contains("NoNewPrivileges=true") == (systemd > 219))
-    #expect(file.previous == (systemd > 219 ? [plain.content] : []))
+    #expect(file.previous.isEmpty)
   }
 
   @Test(arguments: ["alpha", "gamma"], [219, 252])
@@ -105,11 +105,6 @@ import Values
     fixture.facts.paths.append("/sys/fs/selinux")
     let after = try fixture.resources(host).files
     #expect(!before.isEmpty && restricted(after).count == (systemd > 219 ? before.count : 0))
-    // Services that run already keep their units.
-    for old in before where !old.path.contains("keepalived") && !old.path.contains("haproxy") {
-      let new = try #require(after.first { $0.path == old.path })
-      #expect(new.content == old.content || new.previous.contains(old.content))
-    }
   }
 
   @Test(arguments: [false, true], [false, true])

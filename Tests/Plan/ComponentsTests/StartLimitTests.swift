@@ -35,7 +35,7 @@ import Values
   }
 
   @Test(arguments: ["debian", "centos-7", "eos"])
-  func onlyEtcdHasALimitAndExistingHostsKeepTheirFiles(_ system: String) throws {
+  func onlyEtcdHasALimitAndExistingHostsGetIt(_ system: String) throws {
     let units: [String: File] = try Self.units(system)
     #expect(units["etcd.service"] != nil && units["kube-apiserver.service"] != nil)
     #expect(system == "eos" || units["containerd.service"] != nil)
@@ -46,7 +46,7 @@ import Values
       let line: String = name == "containerd.service" ? "\n" : "\nTimeoutStartSec=120\n"
       let present: [UInt8] = Array(Self.text(file).replacing(limit, with: line).utf8)
       let found = Observation(exists: true, attributes: ["sha256": Digest(of: present).hex])
-      #expect(file.keeping(found).bytes == present, "\(name)")
+      #expect(file.keeping(found).bytes == file.bytes, "\(name)")
     }
   }
 }

@@ -66,10 +66,7 @@ package enum APIServer: Component {
       )
     }
     var file = try render(EtcdServers.urls(context))
-    if context.hasOutage {
-      let listingAll = try render(EtcdServers.all(context))
-      file.previous += [listingAll.content] + listingAll.previous
-    }
+    if context.hasOutage { file.previous = [try render(EtcdServers.all(context)).content] }
     return file
   }
 
@@ -91,8 +88,7 @@ package enum APIServer: Component {
           // never end.
           ("TimeoutStopSec", "5"),
         ] + UnitFile.confined
-        + [("CapabilityBoundingSet", "CAP_NET_BIND_SERVICE")],
-      previousStartLimit: .seconds(120)
+        + [("CapabilityBoundingSet", "CAP_NET_BIND_SERVICE")]
     )
   }
 

@@ -178,8 +178,7 @@ package enum Etcd: Component {
       description: "etcd, the store of Kubernetes",
       after: ["network.target"],
       command: ["\(Layout.binaries)/etcd"] + (try arguments(context, version).words),
-      service: service,
-      previousStartLimit: .seconds(120)
+      service: service
     )
   }
 

@@ -15,17 +15,6 @@ struct UnitFile: Sendable {
   var command: [String]
   /// Further lines of the section `[Service]`, in order.
   var service: [(key: String, value: String)] = []
-  /// The start limit in earlier builds' files of a unit that now has another limit.
-  ///
-  /// A host keeps such a file until something else in it changes, which avoids a restart.
-  var previousStartLimit: StartLimit?
-
-  /// The time after which systemd kills a service that is still starting.
-  enum StartLimit: Sendable {
-    /// The unit file sets no limit, so systemd's default of 90 s applies.
-    case systemDefault
-    case seconds(Int)
-  }
 
   static let directory = "/etc/systemd/system"
 
@@ -54,47 +43,30 @@ struct UnitFile: Sendable {
 
   /// 0600 root:root: CIS 1.1.1 to 1.1.8 and 4.1.1.
   func file(reason: String) -> File {
-    var file = File(path: "\(Self.directory)/\(name)", text: text, mode: 0o600, reason: reason)
-    guard let previousStartLimit,
-      let index = service.firstIndex(where: { $0.key == "TimeoutStartSec" })
-    else { return file }
-    var previous: Self = self
-    switch previousStartLimit {
-    case .systemDefault: previous.service.remove(at: index)
-    case .seconds(let limit): previous.service[index].value = String(limit)
-    }
-    file.previous = [.open(Array(previous.text.utf8))]
-    return file
+    File(path: "\(Self.directory)/\(name)", text: text, mode: 0o600, reason: reason)
   }
 
   /// Returns the unit file of a control-plane service, with its OOM score.
   ///
   /// When memory runs out, the kernel kills pods before the service, as it does with kubeadm. On a
-  /// switch, it kills the service before EOS's routing agents. Unit files from December 2026 and
-  /// before lack the score, and are kept until something else in them changes.
+  /// switch, it kills the service before EOS's routing agents.
   ///
   /// Source: kubernetes, pkg/kubelet/qos/policy.go, guaranteedOOMScoreAdj.
   func serverFile(_ context: HostContext, reason: String) -> File {
     var unit = self
-    guard !context.isEOS else {
+    if context.isEOS {
       unit.service.append(("OOMScoreAdjust", String(SwitchLimits.oomScore)))
-      return unit.file(reason: reason)
+    } else if context.facts.mayLowerOOMScore {
+      unit.service.append(("OOMScoreAdjust", "-997"))
     }
-    guard context.facts.mayLowerOOMScore else { return file(reason: reason) }
-    unit.service.append(("OOMScoreAdjust", "-997"))
-    var result = unit.file(reason: reason)
-    let unscored: File = file(reason: reason)
-    result.previous += [unscored.content] + unscored.previous
-    return result
+    return unit.file(reason: reason)
   }
 
   /// Returns a unit file that runs a distribution's binary outside its usual SELinux domain.
   ///
   /// That domain may not use the API server's port. So the command starts with `env`, which systemd
   /// runs as unconfined_service_t, and programs started from there stay in that domain. On CentOS
-  /// 7, NoNewPrivileges is dropped, because the policy may otherwise keep the service in init_t. On
-  /// later systems, an existing unit without `env` is kept: it works too, with a denial in the
-  /// audit log.
+  /// 7, NoNewPrivileges is dropped, because the policy may otherwise keep the service in init_t.
   ///
   /// Source: fedora-selinux/selinux-policy, unconfined.te; systemd issue 3845.
   func unconfinedFile(on facts: HostFacts, reason: String) -> File {
@@ -105,13 +77,8 @@ struct UnitFile: Sendable {
     for index in service.indices where service[index].key == "ExecReload" {
       unit.service[index].value = "\(env) \(service[index].value)"
     }
-    guard facts.systemdVersion > 219 else {
-      unit.service.removeAll { $0.key == "NoNewPrivileges" }
-      return unit.file(reason: reason)
-    }
-    var result = unit.file(reason: reason)
-    result.previous = [file(reason: reason).content]
-    return result
+    if facts.systemdVersion <= 219 { unit.service.removeAll { $0.key == "NoNewPrivileges" } }
+    return unit.file(reason: reason)
   }
 
   var text: String {

@@ -182,8 +182,7 @@ package enum CRIOFiles {
       ] + UnitFile.alwaysRestarted
         + (context.facts.mayLowerOOMScore ? [("OOMScoreAdjust", "-999")] : [])
         // Containers and their monitors keep running when CRI-O restarts.
-        + [("KillMode", "process"), ("Delegate", "yes")],
-      previousStartLimit: .systemDefault
+        + [("KillMode", "process"), ("Delegate", "yes")]
     )
     return [.file(unit.file(reason: "Starts CRI-O, which was installed without a package."))]
   }

@@ -41,8 +41,7 @@ package enum UpstreamContainerd {
         // Containers and their shims keep running when containerd restarts.
         ("KillMode", "process"), ("Delegate", "yes"), ("TimeoutStartSec", UnitFile.noLimit),
       ] + UnitFile.alwaysRestarted
-        + (oomScore.map { [("OOMScoreAdjust", String($0))] } ?? []),
-      previousStartLimit: .systemDefault
+        + (oomScore.map { [("OOMScoreAdjust", String($0))] } ?? [])
     )
     return try binaries.map { name in
       try context.binary(

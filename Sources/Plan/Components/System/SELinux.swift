@@ -10,8 +10,7 @@ enum SELinux {
   /// Returns the resources without NoNewPrivileges in their units, if the host's policy is old.
   ///
   /// The policy of CentOS 7 may keep such a service in init_t, which may not use the cluster's
-  /// ports and files. A unit that is already on the host is kept until something else in it
-  /// changes.
+  /// ports and files.
   ///
   /// Source: systemd issue 3845.
   static func allowingTransitions(in wanted: [StagedResource], on facts: HostFacts)
@@ -22,7 +21,7 @@ enum SELinux {
       guard case .file(var file) = item.resource, file.path.hasPrefix(UnitFile.directory),
         let content = allowingTransitions(in: file.content)
       else { return item }
-      file.previous += [file.content] + file.previous.compactMap { allowingTransitions(in: $0) }
+      file.previous = file.previous.compactMap { allowingTransitions(in: $0) }
       file.content = content
       return StagedResource(item.stage, .file(file))
     }
