@@ -63,6 +63,16 @@ import Testing
     #expect(reader.errors.contains("its hosts are a") && !reader.errors.contains("applied last"))
   }
 
+  @Test func aFileWithoutTheAppliedChecksDoesNotSkipThem() async throws {
+    let kubewright = try cli(Self.applied)
+    let path = "\(kubewright.directory.path)/cluster.yaml"
+    try StateDirectory(besideSpec: path, cluster: "one").update {
+      $0.agreedSpec = Self.applied + "  upgrade: {between: {command: 'false'}}\n"
+    }
+    let reader = try await kubewright("exec", "c", "--", "true")
+    #expect(reader.errors.contains("is not applied; continuing with the spec"))
+  }
+
   @Test func theSpecInABackupsRecordDoesNotReplaceTheFile() async throws {
     let kubewright = try cli(Self.applied + Self.host, knowsHosts: false)
     let reader = try await kubewright("exec", "c", "--", "true")

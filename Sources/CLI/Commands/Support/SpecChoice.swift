@@ -41,7 +41,10 @@ extension SpecSource {
     guard record.agreedSpec != file.text, let running = try record.runningSpec() else { return nil }
     var spec: ClusterSpec = running.spec.resolvingPaths { resolved($0) }
     spec.artifacts.sources = file.spec.artifacts.sources
+    let checks: RolloutChecksSpec = spec.upgrade.between
     spec.upgrade = file.spec.upgrade
+    // An outdated checkout must not skip the checks that a colleague has applied.
+    if spec.upgrade.between == UpgradeSpec().between { spec.upgrade.between = checks }
     let listed: [String: [HostSpec]] = Dictionary(grouping: file.spec.hosts) { $0.name }
     for index in spec.hosts.indices {
       guard let own = listed[spec.hosts[index].name]?.first else { continue }
