@@ -51,20 +51,26 @@ let package = Package(
   ],
   targets: [
     .plugin(name: "Embed", capability: .buildTool()),
+    // The part of Foundation that a static binary can afford, under one name on every system.
+    .target(name: "Essentials"),
     // Addresses, versions, digests, quoting, diagnostics: parsed once, then typed.
-    .target(name: "Values", dependencies: [crypto]),
+    .target(name: "Values", dependencies: ["Essentials", crypto]),
     // The C library under one name on every system; atomic files, locks, local commands.
-    .target(name: "Platform", dependencies: ["Values", subprocess, system]),
+    .target(name: "Platform", dependencies: ["Essentials", "Values", subprocess, system]),
     // Facts that depend on the Kubernetes version, each with its source.
     .target(name: "Catalog", dependencies: ["Values"], plugins: ["Embed"]),
     // YAML documents with the position of each part, over libyaml.
-    .target(name: "YAML", dependencies: ["Values", yams]),
+    .target(name: "YAML", dependencies: ["Essentials", "Values", yams]),
     // Reads, orders and compares Kubernetes manifests.
-    .target(name: "Manifests", dependencies: ["Values", "YAML", crypto]),
+    .target(name: "Manifests", dependencies: ["Essentials", "Values", "YAML", crypto]),
     // The user's cluster.yaml: decoded and validated whole, with positions.
-    .target(name: "Spec", dependencies: ["Values", "Catalog", "YAML"], plugins: ["Embed"]),
+    .target(
+      name: "Spec",
+      dependencies: ["Essentials", "Values", "Catalog", "YAML"],
+      plugins: ["Embed"]
+    ),
     // Rendered charts: their objects, hooks, order and records.
-    .target(name: "Releases", dependencies: ["Values", "Manifests", "Spec"]),
+    .target(name: "Releases", dependencies: ["Essentials", "Values", "Manifests", "Spec"]),
     // Converts the configuration files of other installers to a spec.
     .target(name: "Conversion", dependencies: ["Values", "Catalog", "YAML", "Spec"]),
     // The facts that a probe collects on a host.
@@ -72,13 +78,15 @@ let package = Package(
     // Diagnoses on a host why it fails to join an EKS cluster, and suggests a fix.
     .target(
       name: "EKSDiagnosis",
-      dependencies: ["Values"],
+      dependencies: ["Essentials", "Values"],
       plugins: ["Embed"]
     ),
     // CAs, leaf certificates, kubeconfigs, service account and encryption keys.
     .target(
       name: "PKI",
-      dependencies: ["Values", "Platform", "Spec", crypto, cryptoExtras, swiftASN1, x509]
+      dependencies: [
+        "Essentials", "Values", "Platform", "Spec", crypto, cryptoExtras, swiftASN1, x509,
+      ]
     ),
     // Host resource types: how each is observed, converged, removed and described.
     .target(
@@ -89,18 +97,22 @@ let package = Package(
     // Each part of a cluster as a pure function from its context to resources.
     .target(
       name: "Components",
-      dependencies: ["Values", "Spec", "Catalog", "Facts", "PKI", "Resources", crypto],
+      dependencies: [
+        "Essentials", "Values", "Spec", "Catalog", "Facts", "PKI", "Resources", crypto,
+      ],
       plugins: ["Embed"]
     ),
     // Cluster add-ons: DNS, metrics, storage.
     .target(
       name: "Addons",
-      dependencies: ["Values", "Catalog", "Manifests", "Spec", "PKI", "YAML"]
+      dependencies: ["Essentials", "Values", "Catalog", "Manifests", "Spec", "PKI", "YAML"]
     ),
     // Plans from desired and observed state: stages, health checks, host order, diffs.
     .target(
       name: "Planner",
-      dependencies: ["Values", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components"]
+      dependencies: [
+        "Essentials", "Values", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components",
+      ]
     ),
     // Plans changes to API objects and nodes from their desired and live state.
     .target(
@@ -113,40 +125,47 @@ let package = Package(
     // Diagnostic rules that turn evidence about a cluster into findings.
     .target(
       name: "Findings",
-      dependencies: ["Values", "Spec", "Facts", "PKI", "Components"],
+      dependencies: ["Essentials", "Values", "Spec", "Facts", "PKI", "Components"],
       plugins: ["Embed"]
     ),
     // The HTTPS trust store, and explanations for rejected server certificates.
     .target(
       name: "TLS",
-      dependencies: ["Values", "Platform", nioCore, nioPosix, nioSSL, swiftASN1, x509]
+      dependencies: [
+        "Essentials", "Values", "Platform", nioCore, nioPosix, nioSSL, swiftASN1, x509,
+      ]
     ),
     // Lists, downloads, builds and caches the binaries that a cluster needs.
     .target(
       name: "Artifacts",
-      dependencies: ["Values", "Platform", "Catalog", "TLS", crypto, system],
+      dependencies: ["Essentials", "Values", "Platform", "Catalog", "TLS", crypto, system],
       plugins: ["Embed"]
     ),
     // Runs scripts on hosts, over OpenSSH or locally.
-    .target(name: "Transport", dependencies: ["Values", "Platform", subprocess, system]),
+    .target(
+      name: "Transport",
+      dependencies: ["Essentials", "Values", "Platform", subprocess, system]
+    ),
     // The Kubernetes API and etcd's, over HTTPS with client certificates.
     .target(
       name: "ClusterAPI",
       dependencies: [
-        "Values", "Manifests", "TLS", asyncHTTPClient, nioCore, nioHTTP1, nioHTTPCompression,
+        "Essentials", "Values", "Manifests", "TLS", asyncHTTPClient, nioCore, nioHTTP1,
+        nioHTTPCompression,
         nioPosix, nioSSL,
       ]
     ),
     // Passphrase-encrypted files and etcd snapshots.
     .target(
       name: "BackupFiles",
-      dependencies: ["Values", "Platform", crypto, cryptoExtras, system]
+      dependencies: ["Essentials", "Values", "Platform", crypto, cryptoExtras, system]
     ),
     // Helm charts: fetched, rendered by Helm, and turned into objects and hooks.
     .target(
       name: "Charts",
       dependencies: [
-        "Values", "Platform", "Catalog", "YAML", "Manifests", "Spec", "Artifacts", "ClusterAPI",
+        "Essentials", "Values", "Platform", "Catalog", "YAML", "Manifests", "Spec", "Artifacts",
+        "ClusterAPI",
         "BackupFiles", "Releases",
       ]
     ),
@@ -154,7 +173,8 @@ let package = Package(
     .target(
       name: "AWS",
       dependencies: [
-        "Values", "Facts", "Platform", "TLS", asyncHTTPClient, crypto, nioCore, nioHTTP1, nioPosix,
+        "Essentials", "Values", "Facts", "Platform", "TLS", asyncHTTPClient, crypto, nioCore,
+        nioHTTP1, nioPosix,
         nioSSL,
       ],
       plugins: ["Embed"]
@@ -163,7 +183,8 @@ let package = Package(
     .target(
       name: "Engine",
       dependencies: [
-        "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components", "Planner",
+        "Essentials", "Values", "Manifests", "Spec", "Facts", "PKI", "Resources", "Components",
+        "Planner",
         "Artifacts", "Transport", "TLS", "ClusterAPI", "AWS", "Catalog", "EKSDiagnosis", "Platform",
         "Charts", "Findings", "Releases", "Objects",
       ],
@@ -173,7 +194,8 @@ let package = Package(
     .target(
       name: "Verify",
       dependencies: [
-        "Values", "Spec", "Facts", "Components", "PKI", "Transport", "ClusterAPI", "Engine", "YAML",
+        "Essentials", "Values", "Spec", "Facts", "Components", "PKI", "Transport", "ClusterAPI",
+        "Engine", "YAML",
       ],
       plugins: ["Embed"]
     ),
@@ -181,7 +203,8 @@ let package = Package(
     .target(
       name: "Operations",
       dependencies: [
-        "Values", "Catalog", "Manifests", "Spec", "PKI", "Facts", "Resources", "Components",
+        "Essentials", "Values", "Catalog", "Manifests", "Spec", "PKI", "Facts", "Resources",
+        "Components",
         "Planner", "Artifacts", "Transport", "ClusterAPI", "Engine", "Platform", "Verify",
         "BackupFiles", "YAML", "Addons", "Charts", "Conversion", "Findings", "Releases", system,
       ]
@@ -190,7 +213,8 @@ let package = Package(
     .target(
       name: "SupportBundle",
       dependencies: [
-        "Values", "Platform", "YAML", "Spec", "Facts", "Planner", "Transport", "ClusterAPI",
+        "Essentials", "Values", "Platform", "YAML", "Spec", "Facts", "Planner", "Transport",
+        "ClusterAPI",
         "Engine", "Verify", "Operations", "Findings",
       ],
       plugins: ["Embed"]
@@ -204,7 +228,7 @@ let package = Package(
     // Runs disposable test hosts on one machine, from a topology file.
     .target(
       name: "Lab",
-      dependencies: ["Values", "Platform", "Artifacts", "YAML"],
+      dependencies: ["Essentials", "Values", "Platform", "Artifacts", "YAML"],
       plugins: ["Embed"]
     ),
     // Embeds the commit for `kubewright version`: Swift has no build-time constants.
@@ -218,7 +242,8 @@ let package = Package(
     .target(
       name: "Commands",
       dependencies: [
-        "Values", "Spec", "Catalog", "Facts", "PKI", "Components", "Planner", "Artifacts",
+        "Essentials", "Values", "Spec", "Catalog", "Facts", "PKI", "Components", "Planner",
+        "Artifacts",
         "ClusterAPI", "AWS", "Transport", "Engine", "Verify", "Operations", "Lab", "Report",
         "Revision", "Platform", "Conversion", "SupportBundle", "Findings", argumentParser, system,
       ]
@@ -236,23 +261,25 @@ let package = Package(
     .executableTarget(
       name: "scale",
       dependencies: [
-        "Values", "Platform", "Spec", "Facts", "PKI", "Resources", "Components", "Planner",
+        "Essentials", "Values", "Platform", "Spec", "Facts", "PKI", "Resources", "Components",
+        "Planner",
       ],
       path: "benchmarks/Scale"
     ),
 
     .target(
       name: "TestSupport",
-      dependencies: ["Values", "Platform", "Resources", "Transport", subprocess],
+      dependencies: ["Essentials", "Values", "Platform", "Resources", "Transport", subprocess],
       path: "Tests/TestSupport"
     ),
     // Test prerequisites. Not in TestSupport, because `simulate` must not link Swift Testing.
-    .target(name: "TestTraits", path: "Tests/TestTraits"),
+    .target(name: "TestTraits", dependencies: ["Essentials"], path: "Tests/TestTraits"),
     // In-memory hosts on which the real operations run, to test changes to running clusters.
     .target(
       name: "Simulation",
       dependencies: [
-        "Values", "Platform", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components",
+        "Essentials", "Values", "Platform", "Catalog", "Spec", "Facts", "PKI", "Resources",
+        "Components",
         "Artifacts", "Transport", "ClusterAPI", "Charts", "Engine", "Operations", "Planner",
         "BackupFiles", "Releases", "Findings", "TestSupport",
       ],
@@ -260,12 +287,12 @@ let package = Package(
     ),
     .executableTarget(
       name: "simulate",
-      dependencies: ["Platform", "Simulation"],
+      dependencies: ["Essentials", "Platform", "Simulation"],
       path: "Tests/Simulate"
     ),
     .testTarget(
       name: "SimulationTests",
-      dependencies: ["Values", "Spec", "PKI", "Simulation", "TestTraits"]
+      dependencies: ["Essentials", "Values", "Spec", "PKI", "Simulation", "TestTraits"]
     ),
 
     .testTarget(
@@ -274,26 +301,38 @@ let package = Package(
     ),
     .testTarget(
       name: "FindingsTests",
-      dependencies: ["Values", "Spec", "Facts", "PKI", "Findings", "TestSupport", "TestTraits"]
+      dependencies: [
+        "Essentials", "Values", "Spec", "Facts", "PKI", "Findings", "TestSupport", "TestTraits",
+      ]
     ),
     .testTarget(
       name: "SupportBundleTests",
-      dependencies: ["Values", "Planner", "Engine", "SupportBundle", "TestSupport", "TestTraits"]
+      dependencies: [
+        "Essentials", "Values", "Planner", "Engine", "SupportBundle", "TestSupport", "TestTraits",
+      ]
     ),
-    .testTarget(name: "ValuesTests", dependencies: ["Values", "TestSupport", "TestTraits"]),
+    .testTarget(
+      name: "ValuesTests",
+      dependencies: ["Essentials", "Values", "TestSupport", "TestTraits"]
+    ),
     .testTarget(
       name: "PlatformTests",
-      dependencies: ["Values", "Platform", "TestSupport", "TestTraits"]
+      dependencies: ["Essentials", "Values", "Platform", "TestSupport", "TestTraits"]
     ),
     .testTarget(name: "YAMLTests", dependencies: ["Values", "YAML", "TestSupport"]),
-    .testTarget(name: "ManifestsTests", dependencies: ["Values", "Manifests", "TestSupport"]),
+    .testTarget(
+      name: "ManifestsTests",
+      dependencies: ["Essentials", "Values", "Manifests", "TestSupport"]
+    ),
     .testTarget(
       name: "AddonsTests",
       dependencies: ["Values", "Catalog", "Manifests", "Spec", "PKI", "Addons"]
     ),
     .testTarget(
       name: "SpecTests",
-      dependencies: ["Values", "YAML", "Catalog", "Spec", "TestSupport", "TestTraits"]
+      dependencies: [
+        "Essentials", "Values", "YAML", "Catalog", "Spec", "TestSupport", "TestTraits",
+      ]
     ),
     .testTarget(name: "ReleasesTests", dependencies: ["Values", "Manifests", "Releases", "Spec"]),
     .testTarget(name: "ConversionTests", dependencies: ["Values", "YAML", "Spec", "Conversion"]),
@@ -311,17 +350,22 @@ let package = Package(
     ),
     .testTarget(
       name: "PKITests",
-      dependencies: ["Values", "Platform", "Spec", "PKI", "TestSupport", "TestTraits", subprocess]
+      dependencies: [
+        "Essentials", "Values", "Platform", "Spec", "PKI", "TestSupport", "TestTraits", subprocess,
+      ]
     ),
     .testTarget(
       name: "ResourcesTests",
-      dependencies: ["Values", "Platform", "Facts", "Resources", "TestSupport", "TestTraits"],
+      dependencies: [
+        "Essentials", "Values", "Platform", "Facts", "Resources", "TestSupport", "TestTraits",
+      ],
       exclude: ["Goldens"]
     ),
     .testTarget(
       name: "ComponentsTests",
       dependencies: [
-        "Values", "Platform", "Spec", "Catalog", "Facts", "PKI", "Resources", "Components",
+        "Essentials", "Values", "Platform", "Spec", "Catalog", "Facts", "PKI", "Resources",
+        "Components",
         "YAML", "TestSupport", "TestTraits", tomlKit,
       ],
       exclude: ["Goldens"]
@@ -329,7 +373,8 @@ let package = Package(
     .testTarget(
       name: "PlannerTests",
       dependencies: [
-        "Values", "Spec", "Facts", "Resources", "Components", "Planner", "TestSupport",
+        "Essentials", "Values", "Spec", "Facts", "Resources", "Components", "Planner",
+        "TestSupport",
         "TestTraits",
       ]
     ),
@@ -346,15 +391,19 @@ let package = Package(
     ),
     .testTarget(
       name: "ArtifactsTests",
-      dependencies: ["Values", "Platform", "Catalog", "Artifacts", "TestSupport", "TestTraits"]
+      dependencies: [
+        "Essentials", "Values", "Platform", "Catalog", "Artifacts", "TestSupport", "TestTraits",
+      ]
     ),
     .testTarget(
       name: "TransportTests",
-      dependencies: ["Values", "Platform", "Transport", "TestSupport", "TestTraits"]
+      dependencies: ["Essentials", "Values", "Platform", "Transport", "TestSupport", "TestTraits"]
     ),
     .testTarget(
       name: "ClusterAPITests",
-      dependencies: ["Values", "ClusterAPI", "TestSupport", "TestTraits", "Manifests"]
+      dependencies: [
+        "Essentials", "Values", "ClusterAPI", "TestSupport", "TestTraits", "Manifests",
+      ]
     ),
     .testTarget(
       name: "ChartsTests",
@@ -363,18 +412,22 @@ let package = Package(
     .testTarget(
       name: "AWSTests",
       dependencies: [
-        "Values", "Platform", "Facts", "EKSDiagnosis", "TLS", "AWS", "TestSupport", "TestTraits",
+        "Essentials", "Values", "Platform", "Facts", "EKSDiagnosis", "TLS", "AWS", "TestSupport",
+        "TestTraits",
       ],
       exclude: ["aws_commands.py"]
     ),
     .testTarget(
       name: "BackupFilesTests",
-      dependencies: ["Values", "Platform", "BackupFiles", "TestSupport", "TestTraits"]
+      dependencies: [
+        "Essentials", "Values", "Platform", "BackupFiles", "TestSupport", "TestTraits",
+      ]
     ),
     .testTarget(
       name: "FuzzTests",
       dependencies: [
-        "Values", "Platform", "YAML", "Manifests", "Facts", "EKSDiagnosis", "Resources",
+        "Essentials", "Values", "Platform", "YAML", "Manifests", "Facts", "EKSDiagnosis",
+        "Resources",
         "Artifacts",
         "AWS", "BackupFiles", "TestSupport", "TestTraits",
       ],
@@ -383,7 +436,8 @@ let package = Package(
     .testTarget(
       name: "EngineTests",
       dependencies: [
-        "Values", "Platform", "Spec", "Facts", "PKI", "Resources", "Components", "Planner",
+        "Essentials", "Values", "Platform", "Spec", "Facts", "PKI", "Resources", "Components",
+        "Planner",
         "Artifacts", "Transport", "ClusterAPI", "AWS", "Engine", "Manifests", "Catalog", "Charts",
         "Findings", "TestSupport", "TestTraits", "Releases", "Objects",
       ]
@@ -391,14 +445,16 @@ let package = Package(
     .testTarget(
       name: "VerifyTests",
       dependencies: [
-        "Values", "Spec", "PKI", "Components", "Transport", "ClusterAPI", "Engine", "Verify",
+        "Essentials", "Values", "Spec", "PKI", "Components", "Transport", "ClusterAPI", "Engine",
+        "Verify",
         "Facts", "TestSupport", "TestTraits",
       ]
     ),
     .testTarget(
       name: "OperationsTests",
       dependencies: [
-        "Values", "Spec", "Facts", "PKI", "Artifacts", "BackupFiles", "Transport", "Engine",
+        "Essentials", "Values", "Spec", "Facts", "PKI", "Artifacts", "BackupFiles", "Transport",
+        "Engine",
         "Operations", "Components", "Planner", "TestSupport", "TestTraits", "Conversion",
         "Platform", "Findings",
       ]
@@ -410,7 +466,8 @@ let package = Package(
     .testTarget(
       name: "CommandsTests",
       dependencies: [
-        "Values", "Platform", "Spec", "Facts", "Verify", "Operations", "Commands", "TestSupport",
+        "Essentials", "Values", "Platform", "Spec", "Facts", "Verify", "Operations", "Commands",
+        "TestSupport",
         "TestTraits",
         "Transport", "Engine", "Planner", "kubewright", argumentParser, subprocess,
       ]
@@ -420,7 +477,7 @@ let package = Package(
 
 // The directories of Sources and of Tests, bottom-up.
 let layers: KeyValuePairs<String, [String]> = [
-  "Base": ["Values", "Platform", "YAML"],
+  "Base": ["Essentials", "Values", "Platform", "YAML"],
   "Model": ["Catalog", "Manifests", "Spec", "Releases", "Conversion", "Facts", "PKI"],
   "Plan": ["Resources", "Components", "Addons", "Planner", "Objects", "Findings", "EKSDiagnosis"],
   "Clients": ["TLS", "Artifacts", "Transport", "ClusterAPI", "BackupFiles", "Charts", "AWS"],

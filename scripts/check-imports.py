@@ -14,22 +14,20 @@ from pathlib import Path
 from typing import Any
 
 IMPORT = re.compile(r"^\s*(?:@\w+ )*(?:(?:public|package|internal) )?import (\w+)$", re.MULTILINE)
-FOUNDATION_ON_MACOS = re.compile(r"(?<=import FoundationEssentials\n)#else\n(?:package )?import Foundation\n")
 LAYERS = ["Base", "Model", "Plan", "Clients", "Run", "CLI"]
 PURE = {
     "Values", "Catalog", "YAML", "Manifests", "Spec", "Facts", "EKSDiagnosis", "Resources", "Components", "Addons",
     "Planner", "Conversion", "Findings", "Releases", "Objects",
 }  # fmt: skip
 # PKI reads and writes the state directory, but the pure layers use only its values.
-FOR_PURE = PURE | {"PKI", "Crypto", "CYaml", "FoundationEssentials", "Synchronization"}
+FOR_PURE = PURE | {"PKI", "Crypto", "CYaml", "Essentials", "Synchronization"}
 EFFECT = re.compile(r"\b(FileManager|PKIStore|print\(|Data\(contentsOf:|String\(contentsOf)")
 # Code that compiles only on Linux: the imports with which it fails on macOS, its pattern, and what to use instead.
 LINUX_ONLY: list[tuple[set[str], str, str]] = [
-    (set(), r"(?<!Essentials\)\n)^(package )?import FoundationEssentials$", "#if canImport(FoundationEssentials)"),
     (set(), r"isDirectory: &", "PathKind"),
     ({"Platform"}, r"(?<![.\w])(popen|system)\(", "LocalCommand, or Command.shell in tests"),
     ({"Subprocess"}, r"\bFilePath\(|\.fileDescriptor\((?!\s*SubprocessBridge)", "SubprocessBridge"),
-    ({"FoundationEssentials", "Resources"}, r"(?<![.\w])Unit[.(]", "Resources.Unit"),
+    ({"Essentials", "Resources"}, r"(?<![.\w])Unit[.(]", "Resources.Unit"),
 ]
 
 
@@ -39,10 +37,10 @@ def faults(target: dict[str, Any], libraries: set[str]) -> Iterator[str]:
     declared = {next(iter(dependency.values()))[0] for dependency in target["dependencies"]} & libraries
     imported = set()
     for file in sorted(folder.rglob("*.swift")):
-        text = FOUNDATION_ON_MACOS.sub("", file.read_text())
+        text = file.read_text()
         modules = set(IMPORT.findall(text))
-        if "Foundation" in modules:
-            yield f"{file}: imports Foundation, which the static binary lacks; use FoundationEssentials"
+        if name != "Essentials" and modules & {"Foundation", "FoundationEssentials"}:
+            yield f"{file}: the static binary lacks Foundation, and macOS lacks FoundationEssentials; import Essentials"
         imported |= modules
         for module in sorted(modules & libraries - declared):
             yield f"{file}: imports {module}, which Package.swift does not declare for {name}"

@@ -1,18 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import EKSDiagnosis
+import Essentials
 import Facts
 import TestTraits
 import Testing
 import Values
 
 @testable import Resources
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A host's output must not crash Kubewright or control the operator's terminal.
 @Suite(.slow) struct HostOutputTests {

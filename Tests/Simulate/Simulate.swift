@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Platform
 import Simulation
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// `simulate COUNT [FIRST-SEED]` runs at least so many sequences on all cores, and prints those
 /// that break an invariant.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import PKI
 import Planner
 import Platform
@@ -9,12 +10,6 @@ import Spec
 import TestSupport
 import Transport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 extension Simulation {
   /// Returns a sequence in which a cluster with a past loses its state directory.

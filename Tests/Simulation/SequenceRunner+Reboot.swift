@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import Operations
 import Planner
 import Spec
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 extension SequenceRunner {
   /// Runs `reboot`, and once more if it was killed.

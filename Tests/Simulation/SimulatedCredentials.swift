@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import PKI
 import Platform
 import Spec
 import Synchronization
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Keys and certificates without cryptography; CAs are numbers.
 final class SimulatedCredentials: CredentialStore {

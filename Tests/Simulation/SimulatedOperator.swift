@@ -5,6 +5,7 @@ import Catalog
 import Charts
 import Components
 import Engine
+import Essentials
 import Findings
 import Operations
 import PKI
@@ -14,12 +15,6 @@ import Resources
 import Spec
 import Synchronization
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// An unpacked backup, because the simulation encrypts nothing.
 struct SimulatedBackup {

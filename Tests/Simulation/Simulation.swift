@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BackupFiles
+import Essentials
 import PKI
 import Platform
 import Spec
 import TestSupport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Runs the real commands against simulated machines, and checks what must never happen.
 package enum Simulation {

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Essentials
 import Resources
 import Transport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// How etcd's data is saved and restored.
 ///

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Spec
 import TestTraits
 import Testing
 import Values
 
 @testable import Simulation
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The invariants of open groups notice what a faulty service would do.
 @Suite(.slow) struct PoolInvariantTests {

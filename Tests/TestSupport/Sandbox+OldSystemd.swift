@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
+import Essentials
 
 extension Sandbox {
   /// Puts the lab's wrappers for systemd 197 in front of the present systemctl and journalctl.

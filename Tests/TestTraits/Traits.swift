@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 package import Testing
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 // These traits depend only on the system and on the kind of run. They never look for root or for a
 // package, so that a full run on Linux fails, and does not skip, if one is missing.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Essentials
 import Facts
 import PKI
 import Planner
@@ -8,12 +9,6 @@ import Platform
 import Resources
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Measures credentials, rendering and planning for many hosts.
 @main

@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import SystemPackage
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The disks of this machine.
 package enum Disk {

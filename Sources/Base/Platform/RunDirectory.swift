@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Synchronization
 import SystemPackage
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The temporary directory of this process, which only this user can read.
 ///

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
+import Essentials
 
 /// The SSH host keys that `ssh.hostKey` accepts.
 package enum HostKeyRule: Sendable, Equatable, CustomStringConvertible {

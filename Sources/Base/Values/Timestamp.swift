@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
+import Essentials
 
 /// A time in whole seconds, in the three formats that AWS uses.
 package struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertible {

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Crypto
+import Essentials
 import Values
 import _CryptoExtras
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The header of an age file, which holds the file key, encrypted with a passphrase.
 ///

@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Crypto
+import Essentials
 import Platform
 import SystemPackage
 package import Values
 import _CryptoExtras
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A file that is encrypted with a passphrase, in the format of age.
 ///

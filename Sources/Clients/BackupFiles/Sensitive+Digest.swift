@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Crypto
+import Essentials
 package import Values
 import _CryptoExtras
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 extension Sensitive {
   /// The work factor of `slowDigest`, which only the simulation lowers.

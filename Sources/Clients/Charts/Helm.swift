@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Artifacts
+import Essentials
 import Manifests
 import Platform
 import Releases
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Runs the `helm` binary, only to fetch and to render: it never changes a cluster.
 struct Helm: Sendable {

@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 extension EtcdAPI {
   /// Streams the member's database to `write`, in the format of `etcdctl snapshot save`.

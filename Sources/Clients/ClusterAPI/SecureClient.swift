@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import AsyncHTTPClient
+import Essentials
 import NIOCore
 import NIOHTTP1
 import NIOHTTPCompression
@@ -8,12 +9,6 @@ import NIOPosix
 import NIOSSL
 import TLS
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// An HTTPS client that trusts one CA, and uses one client certificate or bearer token.
 package struct SecureClient: Sendable {

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import NIOSSL
 import SwiftASN1
 package import Values
 import X509
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The fields of an unverified certificate.
 package struct PeerCertificate: Sendable, Equatable, CustomStringConvertible {

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Crypto
+import Essentials
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The set of objects that Kubewright applied, marked like an ApplySet of kubectl.
 ///

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Essentials
 import SwiftASN1
 import Values
 import X509
 import _CryptoExtras
-
-#if canImport(FoundationEssentials)
-package import FoundationEssentials
-#else
-package import Foundation
-#endif
 
 /// The fields of a certificate.
 package struct CertificateFacts: Sendable, Equatable {

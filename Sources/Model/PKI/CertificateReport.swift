@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Essentials
 import Values
 import X509
-
-#if canImport(FoundationEssentials)
-package import FoundationEssentials
-#else
-package import Foundation
-#endif
 
 /// The state of every certificate of a cluster, CAs first.
 package struct CertificateReport: Sendable, Equatable {

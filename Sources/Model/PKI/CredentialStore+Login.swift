@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 package import Spec
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 extension CredentialStore {
   /// Reads the keys and certificates, and renews the administrator's certificate if it is due.

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Essentials
 package import Values
 import X509
-
-#if canImport(FoundationEssentials)
-package import FoundationEssentials
-#else
-package import Foundation
-#endif
 
 /// A user-provided host certificate, with its key.
 ///

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import SwiftASN1
 import Values
 import X509
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Parses the store's files; a damaged file is an error and is never replaced.
 struct PKIParser: Sendable {

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Crypto
+import Essentials
 import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The Ed25519 key with which the maintenance service logs in to the hosts.
 ///

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 package import Spec
 import SwiftASN1
 package import Values
 import X509
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A CertificateSigningRequest object of the API, which anybody in the cluster may have written.
 ///

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
+import Essentials
 
 /// The CA certificates in a PEM file, regardless of their order.
 package struct TrustBundle: Sendable, Equatable {

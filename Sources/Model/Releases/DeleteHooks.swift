@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 package import Manifests
 package import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The delete hooks of a release, which the cluster stores for use after the release is removed
 /// from the spec.

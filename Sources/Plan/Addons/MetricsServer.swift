@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import PKI
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Computes the values for metrics-server.yaml: certificates, address types and resource requests.
 enum MetricsServer {

@@ -2,17 +2,12 @@
 
 import Components
 import Engine
+import Essentials
 import Findings
 import PKI
 import Planner
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A certificate of the cluster, as `kubewright certs list` shows it.
 package struct CertificateStatus: Codable, Sendable {

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Essentials
 import PKI
 package import Spec
-
-#if canImport(FoundationEssentials)
-package import FoundationEssentials
-#else
-package import Foundation
-#endif
 
 extension [CertificateStatus] {
   /// Reads the user-supplied certificates of hybrid nodes that are available on this machine.

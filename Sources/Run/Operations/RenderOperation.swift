@@ -2,17 +2,12 @@
 
 import Components
 import Engine
+import Essentials
 package import Facts
 import Platform
 import Resources
 import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Writes everything that each host should have to a directory.
 package struct RenderOperation: Sendable {

@@ -3,16 +3,11 @@
 import Catalog
 import Components
 import Engine
+import Essentials
 import Planner
 import Resources
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Collects the state of a cluster for its administrators.
 package struct ReportOperation: Sendable {

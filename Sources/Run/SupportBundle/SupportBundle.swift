@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Engine
+import Essentials
 import Facts
 import Findings
 package import Operations
@@ -12,12 +13,6 @@ import Transport
 import Values
 import Verify
 import YAML
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Collects the data for diagnosing a cluster into one file without secrets.
 ///

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import PKI
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Checks the CA, names and expiry of each certificate, and that servers use it.
 struct CertificateChecks: Sendable {

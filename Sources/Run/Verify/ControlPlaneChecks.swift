@@ -2,14 +2,9 @@
 
 import ClusterAPI
 import Engine
+import Essentials
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Checks API servers, etcd members and nodes.
 struct ControlPlaneChecks: Sendable {

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Commands
+import Essentials
 import Facts
 import Spec
 import TestSupport
 import TestTraits
 import Testing
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Commands, exit codes and streams, which scripts rely on.
 @Suite(.needsPackages) struct CommandLineTests {

@@ -2,13 +2,8 @@
 
 import ArgumentParser
 import Commands
+import Essentials
 import Testing
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite struct CommandListTests {
   private static func leaves(of command: any ParsableCommand.Type) -> [String] {

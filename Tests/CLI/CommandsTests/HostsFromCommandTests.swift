@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import TestSupport
 import TestTraits
 import Testing
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The spec of examples/terraform, with its file of hosts as people save it.
 @Suite(.needsPackages) struct HostsFromCommandTests {

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Facts
 import TestSupport
 import TestTraits
 import Testing
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite struct RenderCommandTests {
   /// The directory has etcd 3.6 without etcdutl, which only restores need.

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import TestSupport
 import Testing
 import Values
 
 @testable import Commands
 @testable import Planner
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite struct SavedPlanFileTests {
   @Test func onlyItsOwnerReadsADigestWithoutAKey() throws {

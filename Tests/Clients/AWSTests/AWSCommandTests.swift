@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import EKSDiagnosis
+import Essentials
 import TestSupport
 import TestTraits
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Checks the `aws` commands that we tell users to run, with the AWS CLI's own parser.
 @Suite(.needsPackages) struct AWSCommandTests {

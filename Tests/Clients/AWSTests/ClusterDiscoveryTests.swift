@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Testing
 import Values
 
 @testable import AWS
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct ClusterDiscoveryTests {
   static let pem = "-----BEGIN CERTIFICATE-----\nMIIB\n-----END CERTIFICATE-----\n"

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Testing
 import Values
 
 @testable import AWS
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The caller and the instance, as `eks discover` shows them.
 struct IdentityTests {

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import TestSupport
 import TestTraits
 import Testing
 import Values
 
 @testable import AWS
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Runs the clients against moto.
 @Suite(.needsPackages) struct MotoTests {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Platform
 import TestSupport
 import TestTraits
@@ -7,12 +8,6 @@ import Testing
 import Values
 
 @testable import AWS
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Compares tokens with those of `aws eks get-token`.
 @Suite(.needsPackages) struct TokenTests {

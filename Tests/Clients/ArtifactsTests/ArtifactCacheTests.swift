@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import TestTraits
 import Testing
 import Values
 
 @testable import Artifacts
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite(.needsLinux, .needsPackages) struct ArtifactCacheTests {
   @Test func usesADirectoryInPlace() async throws {

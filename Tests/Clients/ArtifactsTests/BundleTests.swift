@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import TestSupport
 import TestTraits
 import Testing
 import Values
 
 @testable import Artifacts
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite("Bundles for places without a network", .needsLinux) struct BundleTests {
   private static let release = KubernetesVersion(1, 20, 2)

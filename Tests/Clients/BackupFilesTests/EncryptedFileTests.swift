@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BackupFiles
+import Essentials
 import Platform
 import TestSupport
 import TestTraits
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite("Files encrypted with a passphrase", .needsPackages) struct EncryptedFileTests {
   private static let passphrase = Sensitive("correct horse battery staple")

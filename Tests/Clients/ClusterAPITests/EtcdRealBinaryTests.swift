@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import TestSupport
 import Testing
 import Values
 
 @testable import ClusterAPI
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 private let binaries = ProcessInfo.processInfo.environment["KUBEWRIGHT_PROGRAMS"] ?? "/nowhere"
 

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import TestSupport
 import Testing
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A list that bypasses `ListReader` works in small clusters, and fails with large objects.
 struct OneListReaderTests {

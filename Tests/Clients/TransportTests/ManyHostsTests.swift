@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Platform
 import TestSupport
 import TestTraits
@@ -7,12 +8,6 @@ import Testing
 import Values
 
 @testable import Transport
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite("Connections to many hosts", .needsRoot)
 struct ManyHostsTests {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Platform
 import Spec
 import Subprocess
@@ -8,12 +9,6 @@ import Testing
 import Values
 
 @testable import PKI
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A fixed point in time: 2026-01-01T00:00:00Z.
 let newYear = Date(timeIntervalSince1970: 1_767_225_600)

@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import PKI
 import TestSupport
 import TestTraits
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite(.needsPackages) struct KubeconfigTests {
   @Test(arguments: [("sample", "kubernetes-admin"), ("1e3", "yes"), ("it's \"so\" \\n", "a: b #c")])

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import PKI
 import Platform
 import Spec
 import TestSupport
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct PKIStoreTests {
   let directory: Scratch

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import PKI
 import Spec
 import TestSupport
 import TestTraits
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Requests that OpenSSL makes, and certificates that OpenSSL checks.
 @Suite(.needsPackages) struct SigningRequestTests {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Spec
 import TestSupport
 import TestTraits
@@ -7,12 +8,6 @@ import Testing
 import Values
 
 @testable import PKI
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The user's own CAs, created with OpenSSL.
 @Suite(.needsPackages) struct UserAuthorityTests {

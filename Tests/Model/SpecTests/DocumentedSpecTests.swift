@@ -1,18 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Essentials
 import TestSupport
 import Testing
 import Values
 import YAML
 
 @testable import Spec
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Every spec in the README and the manual, and every part of one.
 struct DocumentedSpecTests {

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Spec
 import Testing
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The specs that new users copy from the documentation.
 @Suite struct ReadmeTests {

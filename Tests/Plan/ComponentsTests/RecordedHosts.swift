@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Facts
 import Values
 
 @testable import Spec
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A host whose facts are in the examples.
 enum RecordedHost: String, CaseIterable {

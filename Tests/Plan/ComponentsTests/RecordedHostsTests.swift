@@ -2,18 +2,13 @@
 
 import Catalog
 import Components
+import Essentials
 import Facts
 import Platform
 import Resources
 import Spec
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Hosts as the examples have them.
 @Suite struct RecordedHostsTests {

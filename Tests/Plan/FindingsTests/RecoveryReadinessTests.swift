@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Testing
 import Values
 
 @testable import Findings
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct RecoveryReadinessTests {
   /// `a` and `b` are what two members print; `b` is nil if it does not answer.

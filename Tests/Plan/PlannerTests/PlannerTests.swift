@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Essentials
 import Resources
 import Testing
 import Values
 
 @testable import Planner
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite struct PlannerTests {
   private func file(_ path: String) -> Resource {

@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Planner
 import Spec
 import TestSupport
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A cluster with the control plane `server` at 10.0.0.1, and the open group `pool`.
 struct Pool {

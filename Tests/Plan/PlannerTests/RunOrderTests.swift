@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Essentials
 import Facts
 import Spec
 import Testing
@@ -8,12 +9,6 @@ import Values
 
 @testable import Planner
 @testable import Resources
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The steps that follow from an observed state.
 @Suite struct RunOrderTests {

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Resources
 import TestSupport
 import TestTraits
 import Testing
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The data of an etcd service that somebody else set up.
 @Suite(.needsRoot) struct EtcdDataTests {

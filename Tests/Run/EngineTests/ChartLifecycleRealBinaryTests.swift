@@ -3,6 +3,7 @@
 import Artifacts
 import Charts
 import ClusterAPI
+import Essentials
 import Planner
 import Platform
 import Spec
@@ -12,12 +13,6 @@ import Values
 
 @testable import Engine
 @testable import Findings
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// What happens to an installed chart over the years, with the real Helm and a real API server.
 @Suite(

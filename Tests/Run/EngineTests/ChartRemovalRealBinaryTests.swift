@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Essentials
 import Manifests
 import Planner
 import Platform
@@ -8,12 +9,6 @@ import Spec
 import TestSupport
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 extension ChartRealBinaryTests {
   @Test func aChartIsRemovedWithItsHooksOrHandedOver() async throws {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Facts
 import Planner
 import Spec
@@ -8,12 +9,6 @@ import Testing
 import Values
 
 @testable import Engine
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A state directory that knows the server a and the worker b, beside a spec with one empty host.
 @Suite struct CopiedDirectoryTests {

@@ -2,6 +2,7 @@
 
 import Artifacts
 import ClusterAPI
+import Essentials
 import Facts
 import PKI
 import Planner
@@ -11,12 +12,6 @@ import Transport
 import Values
 
 @testable import Engine
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A cluster of two hosts with a fake API server whose responses the test sets.
 ///

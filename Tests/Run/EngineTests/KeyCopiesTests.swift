@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import Findings
 import TestSupport
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct KeyCopiesTests {
   @Test(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Essentials
 import TestSupport
 import TestTraits
 import Testing
@@ -8,12 +9,6 @@ import Values
 
 @testable import Engine
 @testable import Findings
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite(.needsPackages) struct PresetAuthorityTests {
   @Test(arguments: [(600, nil), (720, false), (1000, true)] as [(Int64, Bool?)])

@@ -1,18 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Essentials
 import Planner
 import Spec
 import Testing
 import Values
 
 @testable import Engine
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Which successors of ended pods a run waits for.
 struct ReplicasTests {

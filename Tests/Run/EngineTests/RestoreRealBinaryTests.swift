@@ -1,18 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Essentials
 import Spec
 import TestSupport
 import Testing
 import Values
 
 @testable import Planner
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 private let binaries = ProcessInfo.processInfo.environment["KUBEWRIGHT_PROGRAMS"] ?? "/nowhere"
 

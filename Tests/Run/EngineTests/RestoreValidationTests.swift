@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Essentials
 import Facts
 import PKI
 import Spec
@@ -9,12 +10,6 @@ import Testing
 import Values
 
 @testable import Planner
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite struct RestoreValidationTests {
   /// What `restore_prove` has printed for a cluster on lab hosts.

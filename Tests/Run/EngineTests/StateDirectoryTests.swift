@@ -2,18 +2,13 @@
 
 import Components
 import Engine
+import Essentials
 import Facts
 import Planner
 import Platform
 import TestSupport
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite struct StateDirectoryTests {
   private func with(_ body: (StateDirectory, String) async throws -> Void) async throws {

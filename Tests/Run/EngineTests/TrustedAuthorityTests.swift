@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Essentials
 import Resources
 import TestSupport
 import TestTraits
@@ -9,12 +10,6 @@ import Values
 
 @testable import Engine
 @testable import Planner
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite("An old state directory after its CA was replaced", .needsPackages)
 struct TrustedAuthorityTests {

@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Conversion
+import Essentials
 import Facts
 import Operations
 import Spec
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// What becomes of the settings of a cluster that people have lived in.
 @Suite struct AdoptedSpecTests {

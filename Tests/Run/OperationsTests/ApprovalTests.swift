@@ -2,6 +2,7 @@
 
 import Artifacts
 import Engine
+import Essentials
 import Spec
 import TestSupport
 import Testing
@@ -9,12 +10,6 @@ import Values
 
 @testable import Operations
 @testable import Planner
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite struct ApprovalTests {
   private static func plan(removing host: String? = nil) -> ClusterPlan {

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Operations
 import TestSupport
 import Testing
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite struct BackupFileTests {
   /// No process has the first ID, and init has the second.

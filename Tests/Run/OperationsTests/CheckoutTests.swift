@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Conversion
+import Essentials
 import Spec
 import TestSupport
 import Testing
 
 @testable import Operations
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct CheckoutTests {
   private static let docs =

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Operations
 import Spec
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The specs in examples/clusters, checked as `kubewright validate --allow-missing` does.
 @Suite struct ExampleClusterTests {

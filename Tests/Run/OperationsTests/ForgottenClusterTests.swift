@@ -2,6 +2,7 @@
 
 import Artifacts
 import Engine
+import Essentials
 import Findings
 import PKI
 import Spec
@@ -11,12 +12,6 @@ import Transport
 import Values
 
 @testable import Operations
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A cluster of `init`, years after its last `up`.
 struct ForgottenClusterTests {

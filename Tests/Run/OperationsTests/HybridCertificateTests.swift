@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import TestSupport
 import TestTraits
 import Testing
@@ -7,12 +8,6 @@ import Values
 
 @testable import Operations
 @testable import Spec
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The certificates that users made for hybrid nodes, here with OpenSSL.
 @Suite(.needsPackages) struct HybridCertificateTests {

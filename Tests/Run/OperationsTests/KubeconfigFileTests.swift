@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Operations
 import PKI
 import TestSupport
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite struct KubeconfigFileTests {
   private static func kubeconfig(_ server: String, authority: String = "CA") -> Sensitive {

@@ -2,6 +2,7 @@
 
 import Artifacts
 import Engine
+import Essentials
 import Findings
 import PKI
 import Planner
@@ -13,12 +14,6 @@ import Testing
 import Values
 
 @testable import Operations
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The operators' lock on control planes that are directories, and what `status` learns about runs.
 @Suite(.needsLinux, .needsPackages) struct OperatorLockTests {

@@ -3,6 +3,7 @@
 import Artifacts
 import BackupFiles
 import Engine
+import Essentials
 import PKI
 import Spec
 import TestSupport
@@ -11,12 +12,6 @@ import Testing
 import Values
 
 @testable import Operations
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The state that a member of etcd gets, and its way back beside a snapshot.
 @Suite(.needsLinux) struct RestoreFilesTests {

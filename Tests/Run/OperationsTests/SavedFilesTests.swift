@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import TestSupport
 import Testing
 
 @testable import Operations
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The files for hosts in a backup.
 @Suite struct SavedFilesTests {

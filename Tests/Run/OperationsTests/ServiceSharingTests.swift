@@ -3,6 +3,7 @@
 import Artifacts
 import BackupFiles
 import Engine
+import Essentials
 import PKI
 import Spec
 import TestSupport
@@ -11,12 +12,6 @@ import Testing
 import Values
 
 @testable import Operations
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The shared state of a maintenance service that has no passphrase.
 @Suite(.needsLinux) struct ServiceSharingTests {

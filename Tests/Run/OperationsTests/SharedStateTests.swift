@@ -3,6 +3,7 @@
 import Artifacts
 import BackupFiles
 import Engine
+import Essentials
 import PKI
 import Spec
 import Synchronization
@@ -13,12 +14,6 @@ import Values
 
 @testable import Operations
 @testable import Planner
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The state that operators share, on a control plane that may be hostile.
 @Suite(.needsLinux) struct SharedStateTests {

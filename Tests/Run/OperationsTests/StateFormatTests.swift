@@ -2,6 +2,7 @@
 
 import Components
 import Engine
+import Essentials
 import Facts
 import Operations
 import Planner
@@ -9,12 +10,6 @@ import Spec
 import TestSupport
 import Testing
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Stored state in each format, and how this version handles a newer format.
 @Suite struct StateFormatTests {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import TestSupport
 import TestTraits
 import Testing
@@ -8,12 +9,6 @@ import Values
 
 @testable import Planner
 @testable import SupportBundle
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 @Suite(.needsPackages) struct RedactorTests {
   private let unaware = Redactor([])

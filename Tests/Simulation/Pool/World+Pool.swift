@@ -2,16 +2,11 @@
 
 import Components
 import Engine
+import Essentials
 import Resources
 import Spec
 import Transport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// What the machines of an open group do.
 extension World {

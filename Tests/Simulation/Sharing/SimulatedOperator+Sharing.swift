@@ -2,14 +2,9 @@
 
 import BackupFiles
 import Engine
+import Essentials
 import Operations
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// An operator's part in shared state.
 extension SimulatedOperator {

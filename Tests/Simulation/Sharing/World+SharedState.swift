@@ -2,15 +2,10 @@
 
 import Components
 import Engine
+import Essentials
 import Resources
 import Transport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The directory /var/lib/kubewright/shared of a host.
 struct SharedFiles: Equatable {

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The invariants of shared state.
 extension World {

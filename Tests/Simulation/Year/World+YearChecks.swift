@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import PKI
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The invariants of a group that runs for a long time.
 extension World {

@@ -1,10 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
+import Essentials
 
 /// Finds known secrets in text, including fragments and the encoded forms that programs log.
 struct KnownSecrets: Sendable {

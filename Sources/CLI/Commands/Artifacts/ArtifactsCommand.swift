@@ -4,15 +4,10 @@ import ArgumentParser
 import Artifacts
 import Catalog
 import Engine
+import Essentials
 import Operations
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct ArtifactsCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

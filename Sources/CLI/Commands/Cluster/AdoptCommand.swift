@@ -3,16 +3,11 @@
 import ArgumentParser
 import Conversion
 import Engine
+import Essentials
 import Operations
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct AdoptCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

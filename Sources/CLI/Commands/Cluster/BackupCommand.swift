@@ -2,16 +2,11 @@
 
 import ArgumentParser
 import Engine
+import Essentials
 import Operations
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct BackupCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

@@ -4,17 +4,12 @@ import ArgumentParser
 import Artifacts
 import Catalog
 import Conversion
+import Essentials
 import Operations
 import Platform
 import Spec
 import Transport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct InitCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

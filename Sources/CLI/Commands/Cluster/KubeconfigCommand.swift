@@ -2,17 +2,12 @@
 
 import ArgumentParser
 import Engine
+import Essentials
 import Operations
 import PKI
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct KubeconfigCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

@@ -2,15 +2,10 @@
 
 import ArgumentParser
 import Engine
+import Essentials
 import Operations
 import Planner
 import Spec
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct ResetCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

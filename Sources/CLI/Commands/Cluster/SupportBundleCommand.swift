@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Essentials
 import Operations
 import SupportBundle
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct SupportBundleCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Essentials
 import Operations
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct VersionsCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(

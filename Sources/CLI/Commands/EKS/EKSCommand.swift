@@ -2,13 +2,8 @@
 
 import AWS
 import ArgumentParser
+import Essentials
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct EKSCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

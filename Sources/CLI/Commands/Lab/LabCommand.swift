@@ -4,16 +4,11 @@ import ArgumentParser
 import Artifacts
 import Catalog
 import Engine
+import Essentials
 import Lab
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 struct LabCommand: AsyncParsableCommand {
   static let configuration = CommandConfiguration(

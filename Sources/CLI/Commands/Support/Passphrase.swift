@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Essentials
 import Platform
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The passphrase of a backup or of the shared state, from a file or from the terminal.
 struct PassphraseOptions: ParsableArguments {

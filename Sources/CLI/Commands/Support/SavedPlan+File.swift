@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Planner
 import Platform
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 extension SavedPlan {
   private struct Header: Decodable {

@@ -3,6 +3,7 @@
 import ArgumentParser
 import Artifacts
 import Engine
+import Essentials
 import Facts
 import Operations
 import PKI
@@ -10,12 +11,6 @@ import Platform
 import Spec
 import Transport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The options of every command that reads a cluster.yaml.
 struct SpecOptions: ParsableArguments {

@@ -2,15 +2,10 @@
 
 import ArgumentParser
 import Engine
+import Essentials
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Reads a spec from its file, with its base specs and its hosts file.
 struct SpecSource {

@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// An error response of an AWS service, with a remedy.
 package struct ServiceError: Error, Sendable, Equatable, CustomStringConvertible {

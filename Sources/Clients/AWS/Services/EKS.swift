@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A client for EKS: clusters and their details.
 package struct EKS: Sendable {

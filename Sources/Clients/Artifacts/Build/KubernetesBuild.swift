@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Essentials
 import Platform
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Builds Kubernetes' binaries with Go.
 struct KubernetesBuild: Sendable {

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Essentials
 import Platform
 import SystemPackage
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// An image archive in one of the user's directories.
 package struct SuppliedImage: Sendable, Equatable, Codable {

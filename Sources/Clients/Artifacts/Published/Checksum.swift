@@ -2,14 +2,9 @@
 
 import Catalog
 import Crypto
+import Essentials
 import SystemPackage
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The digest that a download must have.
 struct Checksum: Sendable, Equatable, CustomStringConvertible {

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Platform
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The cached binaries and images, `programs/RELEASE/ARCH/SOURCE/NAME`, each with a record beside
 /// it.

@@ -1,12 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Essentials
 import Values
-
-#if canImport(FoundationEssentials)
-package import FoundationEssentials
-#else
-package import Foundation
-#endif
 
 /// Fetches or builds the binaries and images that clusters need, and caches them on this machine.
 package struct ArtifactStore: Sendable {

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Platform
 import SystemPackage
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A binary split into pieces, so that an interrupted upload loses little progress.
 package struct PackedFile: Sendable, Equatable {

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Values
 import YAML
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 extension Codec where Value == String {
   /// An SSH destination: an address, a name, or an ssh_config alias.

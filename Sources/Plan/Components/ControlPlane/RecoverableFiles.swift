@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 package import PKI
 import Resources
 package import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The files on a host from which a lost state directory is rebuilt.
 ///

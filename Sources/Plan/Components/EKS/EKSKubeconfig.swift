@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Essentials
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Kubeconfigs for an EKS cluster.
 ///

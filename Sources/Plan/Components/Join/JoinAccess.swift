@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Essentials
 package import PKI
 import Resources
 package import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The namespace in which the machines of an open group announce themselves, and their token.
 package struct JoinAccess: Sendable {

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Essentials
 package import PKI
 import Resources
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Checks that the hosts trust the CAs of this state directory.
 ///

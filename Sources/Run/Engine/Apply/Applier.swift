@@ -2,18 +2,13 @@
 
 import ClusterAPI
 import Components
+import Essentials
 import Facts
 import Objects
 package import Planner
 import Resources
 import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Runs the steps of a plan in order.
 ///

@@ -3,15 +3,10 @@
 import AWS
 package import Components
 import EKSDiagnosis
+import Essentials
 import Facts
 package import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Authenticates the operator to an EKS cluster, with tokens for the available AWS credentials.
 package struct EKSCredentials: Sendable {

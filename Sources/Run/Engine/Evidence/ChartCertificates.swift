@@ -2,17 +2,12 @@
 
 import Catalog
 import ClusterAPI
+import Essentials
 import Findings
 import Manifests
 import Objects
 import PKI
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The certificates that Kubewright has written into the Secrets of charts, which nothing renews.
 struct ChartCertificates: Sendable {

@@ -3,18 +3,13 @@
 package import AWS
 package import Components
 import EKSDiagnosis
+import Essentials
 package import Facts
 import PKI
 import Planner
 package import Spec
 import Transport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Finds an EKS cluster, and the pod limits of its instances.
 package struct EKSDiscovery: Sendable {

@@ -2,16 +2,11 @@
 
 import Components
 import EKSDiagnosis
+import Essentials
 import Facts
 import Spec
 import Transport
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The reasons why a host has not joined its EKS cluster, as diagnosed on the host.
 package struct JoinCheck: Sendable, Equatable {

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Essentials
 package import Planner
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The status that `kubewright maintain` publishes in a ConfigMap for all operators.
 ///

@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Charts
+import Essentials
 import Manifests
 import Platform
 package import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The secrets of a cluster that are on this machine.
 ///

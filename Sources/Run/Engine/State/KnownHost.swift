@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Facts
 package import Planner
 import Platform
 package import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The data needed to find a host after it is removed from the spec.
 package struct KnownHost: Sendable, Equatable, Codable {

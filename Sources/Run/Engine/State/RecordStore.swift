@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 package import Facts
 import Platform
 import Synchronization
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Where a state directory keeps its record and the hosts' facts; simulations keep them in memory.
 package protocol RecordStore: Sendable {

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Platform
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The key of the shared state, as the maintenance service gets it through the plan.
 extension StateDirectory {

@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Essentials
 import Platform
 package import Values
-
-#if canImport(FoundationEssentials)
-package import FoundationEssentials
-#else
-package import Foundation
-#endif
 
 /// This machine's record of the state that operators share on the control-plane hosts.
 package struct SharedRecord: Sendable, Codable {

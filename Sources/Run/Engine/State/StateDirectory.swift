@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Components
+import Essentials
 package import Facts
 package import Planner
 package import Platform
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The directory `.kubewright/NAME/` beside the spec, which holds all state on the operator's
 /// machine.

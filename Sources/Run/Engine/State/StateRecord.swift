@@ -1,16 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Components
+import Essentials
 package import Findings
 package import Planner
 package import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The content of `state.json`: all persistent state of a cluster except its keys.
 ///

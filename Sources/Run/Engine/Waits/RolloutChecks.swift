@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Essentials
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Waits for the workloads and the command that `upgrade.between` configures.
 ///

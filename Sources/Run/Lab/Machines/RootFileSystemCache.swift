@@ -1,13 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
 import Platform
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The root file systems on this machine, in `CACHE/rootfs`, one for each recipe.
 struct RootFileSystemCache: Sendable {

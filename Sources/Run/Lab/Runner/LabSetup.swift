@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Artifacts
+import Essentials
 import Platform
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Prepares this machine for a lab: packages, kernel modules and limits.
 package struct LabSetup: Sendable {

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Conversion
+import Essentials
 import Platform
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The files that `adopt` puts beside the spec.
 package struct AdoptedFiles {

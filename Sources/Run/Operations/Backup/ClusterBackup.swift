@@ -2,15 +2,10 @@
 
 package import BackupFiles
 package import Engine
+import Essentials
 import Platform
 package import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A file with everything needed to recreate a lost cluster: etcd's data, the state, and the spec.
 ///

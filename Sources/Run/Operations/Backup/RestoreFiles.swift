@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BackupFiles
+import Essentials
 import Platform
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The files on this machine that `restore` was given: a backup, or the pair `NAME.db` and
 /// `NAME.state` that a host has sent.

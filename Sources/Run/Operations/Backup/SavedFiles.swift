@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Engine
+import Essentials
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A backup's copies of the files that its spec installs on hosts, which a restore needs to set up
 /// hosts.

@@ -1,14 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import Platform
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// A directory that only this user can read, for temporary secrets.
 package struct SecretDirectory: Sendable {

@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Conversion
+import Essentials
 import Platform
 import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Writes a spec from the files of another installer; it connects to no host.
 package struct ConvertOperation: Sendable {

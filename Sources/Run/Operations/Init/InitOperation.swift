@@ -1,17 +1,12 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Engine
+import Essentials
 import Facts
 import Platform
 import Spec
 package import Transport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Logs in to hosts, and writes the spec of a new cluster on them.
 ///

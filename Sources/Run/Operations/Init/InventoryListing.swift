@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Conversion
+import Essentials
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Reads a kubespray inventory with the user's own Ansible, so that its precedence rules apply.
 ///

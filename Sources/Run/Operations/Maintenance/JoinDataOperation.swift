@@ -2,17 +2,12 @@
 
 import Components
 import Engine
+import Essentials
 import PKI
 import Platform
 import Resources
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Renders the user data of open groups.
 package struct JoinDataOperation: Sendable {

@@ -2,16 +2,11 @@
 
 import BackupFiles
 import Engine
+import Essentials
 import PKI
 import Planner
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The data to restore, and the keys that come with it.
 package struct RestoreInput: Sendable {

@@ -3,17 +3,12 @@
 import BackupFiles
 import Charts
 import Engine
+import Essentials
 import Manifests
 import Planner
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The digests of the files that a spec references, independent of the checkout's location.
 ///

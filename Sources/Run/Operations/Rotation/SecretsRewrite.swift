@@ -2,15 +2,10 @@
 
 import ClusterAPI
 import Engine
+import Essentials
 import PKI
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Re-encrypts all Secrets with the API servers' current write key.
 struct SecretsRewrite: Sendable {

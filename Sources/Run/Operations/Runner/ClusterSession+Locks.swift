@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Engine
+import Essentials
 import Platform
 import Synchronization
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The first half of every operation's frame: the locks, the current state, and the admission.
 extension ClusterSession {

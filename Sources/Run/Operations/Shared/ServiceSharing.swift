@@ -2,14 +2,9 @@
 
 import BackupFiles
 import Engine
+import Essentials
 import Spec
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The sharing that `up` begins for a maintenance service without a passphrase file.
 ///

@@ -3,18 +3,13 @@
 import BackupFiles
 import Components
 import Engine
+import Essentials
 import PKI
 import Planner
 import Platform
 import Spec
 import Transport
 package import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The keys and records of a cluster, encrypted, on its control-plane hosts.
 ///

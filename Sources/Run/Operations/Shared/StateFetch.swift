@@ -2,16 +2,11 @@
 
 import BackupFiles
 import Engine
+import Essentials
 import PKI
 import Platform
 import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Brings newer shared state into the state directory, which is its cache.
 struct StateFetch: Sendable {

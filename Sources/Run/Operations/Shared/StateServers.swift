@@ -2,15 +2,10 @@
 
 import Components
 import Engine
+import Essentials
 import Spec
 import Transport
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// The hosts that store the shared state.
 struct StateServers: Sendable {

@@ -2,16 +2,11 @@
 
 package import Artifacts
 package import Charts
+import Essentials
 package import Manifests
 import Platform
 package import Spec
 import Values
-
-#if canImport(FoundationEssentials)
-import FoundationEssentials
-#else
-import Foundation
-#endif
 
 /// Reads the objects that a spec names under `manifests`.
 package enum ManifestFiles {
