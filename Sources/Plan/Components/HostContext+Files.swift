@@ -136,9 +136,6 @@ extension HostContext {
   }
 
   /// Returns a kubeconfig (0600), with separate certificate files if the component can reload them.
-  ///
-  /// Kubeconfigs from December 2026 and before embed the certificate, and are kept until it is
-  /// renewed.
   func access(
     at path: String,
     server: String,
@@ -146,39 +143,39 @@ extension HostContext {
     leaf: LeafName,
     reason: String
   ) throws -> Credentials {
-    let whole = try kubeconfig(at: path, server: server, user: user, leaf: leaf, reason: reason)
-    guard Catalog.standard.has(.clientsRereadCertificates, at: minor), case .file(var file) = whole
-    else { return Credentials(read: [whole]) }
+    guard Catalog.standard.has(.clientsRereadCertificates, at: minor) else {
+      let whole = try kubeconfig(at: path, server: server, user: user, leaf: leaf, reason: reason)
+      return Credentials(read: [whole])
+    }
     let credential = try credential(leaf)
     let name = path.split(separator: "/").last?.prefix { $0 != "." } ?? ""
     let base = "\(Layout.pki)/\(name)"
-    file.previous = [file.content]
-    file.content = .secret(
-      Kubeconfig.render(
-        cluster: cluster.name,
-        server: server,
-        authority: pki.authority(.cluster),
-        user: user,
-        credential: Credential(certificate: credential.certificate, key: credential.key),
-        inFiles: base
-      )
-    )
     let certificate = Self.files(credential, at: base, reason: "The certificate of \(user).")
     var credentials = credentials(
       certificate,
       of: [leaf],
       rereadSince: .clientsRereadCertificates
     )
-    credentials.read.append(.file(file))
+    credentials.read.append(
+      try kubeconfig(
+        at: path,
+        server: server,
+        user: user,
+        leaf: leaf,
+        inFiles: base,
+        reason: reason
+      )
+    )
     return credentials
   }
 
-  /// Returns a kubeconfig (0600), which contains its key.
+  /// Returns a kubeconfig (0600), which contains its key, or names the files that begin with `base`.
   func kubeconfig(
     at path: String,
     server: String,
     user: String,
     leaf: LeafName,
+    inFiles base: String? = nil,
     reason: String
   ) throws -> Resource {
     let credential = try credential(leaf)
@@ -191,7 +188,8 @@ extension HostContext {
             server: server,
             authority: pki.authority(.cluster),
             user: user,
-            credential: Credential(certificate: credential.certificate, key: credential.key)
+            credential: Credential(certificate: credential.certificate, key: credential.key),
+            inFiles: base
           )
         ),
         mode: 0o600,

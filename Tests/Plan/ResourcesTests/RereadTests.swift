@@ -99,7 +99,7 @@ import Testing
     return [.file(read), .file(certificate), .unit(unit)]
   }
 
-  @Test("what a unit follows by itself needs no restart, also if it started before we knew that")
+  @Test("what a unit follows by itself needs no restart, also after a restart for its expiry")
   func followed() async throws {
     let sandbox = try await Sandbox()
     try await sandbox.converge(Self.certificate("1\n", isFollowed: false))
@@ -176,7 +176,7 @@ import Testing
     #expect(try await calls("/bin/b", "2") == ["daemon-reload", "restart a.service"])
   }
 
-  /// A kubeconfig that names its certificate, where previous ones contain it.
+  /// A kubeconfig that names its certificate, or one that contains it.
   private static func kubeconfig(_ certificate: String, isNew: Bool = true) -> [Resource] {
     let previous = File(path: "/etc/conf", text: "contains \(certificate)", reason: "")
     guard isNew else {
@@ -193,7 +193,7 @@ import Testing
     ]
   }
 
-  @Test("a new format of a file waits until its contents change anyway")
+  @Test("contents that a host may keep stay until they would change anyway")
   func previousContents() async throws {
     let sandbox = try await Sandbox()
     try await sandbox.converge(Self.kubeconfig("1\n", isNew: false))

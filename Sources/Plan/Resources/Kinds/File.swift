@@ -20,9 +20,7 @@ package struct File: Sendable, Equatable {
   package var reason: String
   /// The part of the contents that a unit reads only when it starts; nil if that is everything.
   package var readAtStart: [UInt8]?
-  /// Equivalent contents in older formats, which are not rewritten if a host has them.
-  ///
-  /// This way, a format change does not restart the services of an existing cluster.
+  /// Other contents that a host may keep for now, so that their service does not restart.
   package var previous: [Content] = []
   /// A more permissive mode that a host may keep, because a non-root process may read the file.
   ///

@@ -145,8 +145,7 @@ extension Unit: HostResource {
     let found = UnitConfigHash(observed["stamp"])
     let configHash = found.start
     let before = found.beforeRenewals(context.fingerprints, of: dependsOn + follows)
-    // Until December 2026, configuration hashes also covered the files that the service reloads
-    // automatically.
+    // After a restart for an expired certificate, the hash also covers the files in `follows`.
     let isStarted =
       hasRead(context.fingerprints, by: found)
       || !rereads.isEmpty && configHash?.hasPrefix(startConfigHash(of: dependsOn, before)) == true
