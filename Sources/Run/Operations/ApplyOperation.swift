@@ -290,7 +290,6 @@ package struct ApplyOperation: Sendable {
         upgrade: isUpgrade ? release : nil,
         after: record.unfinishedRun
       )
-      record.lockOutEarlierBuilds(from: session.cluster)
     }
   }
 

@@ -61,15 +61,6 @@ struct DepartedMemberTests {
     #expect(record.wasMember("m100", hostKey: "key") && !record.wasMember("m100", hostKey: "new"))
   }
 
-  @Test(arguments: [nil, ["m"]] as [[String]?])
-  func earlierBuildsFindAnUnknownKey(departed: [String]?) throws {
-    try state.update {
-      $0.departedMembers = departed
-      $0.lockOutEarlierBuilds(from: cluster)
-    }
-    #expect(try state.read().departedMembers == departed ?? [])
-  }
-
   @Test mutating func aSuccessorGetsNewKeys() async throws {
     cluster.hosts.append(member("m.example"))
     let store = PKIStore(directory: state.pki)

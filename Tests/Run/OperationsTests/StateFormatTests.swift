@@ -66,7 +66,7 @@ import Values
       #expect(try files(of: state) == before)
       try state.update { _ in }
       #expect(try reopened(scratch).read() == record)
-      #expect(try Set(files(of: state).keys) == ["state.json", "hosts.json", "pod-subnets.json"])
+      #expect(try Set(files(of: state).keys) == ["state.json"])
     }
   }
 
@@ -102,30 +102,19 @@ import Values
     }
   }
 
-  /// The migration writes these files in this order, and then deletes the others.
-  @Test(arguments: 0...3) func `an interrupted migration loses nothing`(written: Int) throws {
+  /// The migration writes `state.json`, and then removes the other files one by one.
+  @Test(arguments: 0...5) func `an interrupted migration loses nothing`(left: Int) throws {
     try with(format: 0) { state, scratch in
       let previous = try files(of: state)
       let record = try state.read()
       try state.update { _ in }
       let migrated = try files(of: state)
-      try scratch.remove(".kubewright/c/state.json")
-      for (name, bytes) in previous { try state.write(Array(bytes), to: name) }
-      for name in ["state.json", "hosts.json", "pod-subnets.json"].prefix(written) {
-        try state.write(Array(try #require(migrated[name])), to: name)
+      for (name, bytes) in previous.sorted(by: { $0.key < $1.key }).prefix(left) {
+        try state.write(Array(bytes), to: name)
       }
       #expect(try reopened(scratch).read() == record)
       try reopened(scratch).update { _ in }
       #expect(try files(of: state) == migrated)
-    }
-  }
-
-  @Test func `what a previous binary writes after an interrupted migration counts`() throws {
-    try with(format: 0) { state, scratch in
-      let newer = try Data(contentsOf: URL(filePath: Self.fixture("folder/state.json", of: 1)))
-      try state.write(Array(newer), to: "state.json")
-      try state.write(Array(#"{"a": "10.0.0.0/24"}"#.utf8), to: "pod-subnets.json")
-      #expect(try Array(state.read().podSubnets.keys) == ["a"])
     }
   }
 
@@ -224,6 +213,18 @@ import Values
     }
   }
 
+  @Test(arguments: [1, 2]) func `a record with usesNodeKeys opens, and loses only that`(format: Int)
+    throws
+  {
+    try with(format: format) { state, scratch in
+      let record: StateRecord = try state.read()
+      try add(["usesNodeKeys": true], to: state, scratch)
+      try state.update { _ in }
+      #expect(try reopened(scratch).read() == record)
+      #expect(try !scratch.text(of: ".kubewright/c/state.json").contains("usesNodeKeys"))
+    }
+  }
+
   @Test func `a migration is no local change of the shared state`() throws {
     try with(format: 1) { state, scratch in
       try scratch.write("key", to: ".kubewright/c/pki/a")
@@ -244,8 +245,10 @@ import Values
     #expect(failure.kind == .state)
   }
 
-  @Test func `a lost record is no empty one`() throws {
-    try with(format: 1) { state, scratch in
+  @Test(arguments: [(0, true), (1, false), (2, false), (2, true), (3, false)])
+  func `a lost record is no empty one`(format: Int, isWritten: Bool) throws {
+    try with(format: format) { state, scratch in
+      if isWritten { try state.update { _ in } }
       try scratch.remove(".kubewright/c/state.json")
       let failure = try #require(throws: Failure.self) { try state.read() }
       #expect(failure.what.hasSuffix("state.json is missing"))

@@ -20,9 +20,6 @@ struct ArtifactCache: Sendable {
     /// The versions embedded in a user-provided Kubernetes binary; nil if it has not been scanned.
     var releases: [KubernetesVersion]?
     /// The versions embedded in a user-provided etcd binary.
-    ///
-    /// They are not stored in `releases`, because older Kubewright versions share the cache and
-    /// would skip a file whose `releases` lack the requested Kubernetes version.
     var etcdReleases: [KubernetesVersion]?
   }
 

@@ -9,7 +9,7 @@ import Values
 /// digest.
 ///
 /// For a file inside an archive, the record has the archive's digest. It is stored as `NAME.member`
-/// instead, because earlier versions of Kubewright would mistake that digest for the binary's.
+/// instead, because that is not the binary's digest.
 struct RemoteFile: Sendable {
   var artifact: StoredArtifact
 

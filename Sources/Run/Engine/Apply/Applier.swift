@@ -80,7 +80,6 @@ package struct Applier: Sendable {
         if index < lastWait {
           noted.watches = try await clientHealth.baseline(noted.watches, before: step)
         }
-        if case .change = step.action { try SharedKeys.retire(in: state) }
         do {
           try await KubernetesAPI.outlastingRecovery {
             try await run(step, &noted, &states, &downloads)

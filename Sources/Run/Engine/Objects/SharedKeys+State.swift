@@ -12,13 +12,6 @@ extension SharedKeys {
   static func areIn(_ state: StateDirectory) -> Bool {
     PathKind(at: "\(state.pki)/certs/kube-proxy.crt") != nil
   }
-
-  /// Locks out earlier Kubewright versions, whose runs and timers would install the revoked keys
-  /// again.
-  static func retire(in state: StateDirectory) throws {
-    guard areIn(state), try state.read().usesNodeKeys == nil else { return }
-    try state.update { $0.usesNodeKeys = true }
-  }
 }
 
 extension ObjectReader {

@@ -6,46 +6,32 @@ import Values
 
 /// The files of format 0, in which a directory had one JSON file for each kind of record.
 ///
-/// Reading changes nothing. The first write creates `state.json`, and then retires the old files.
-/// Until then the old files are authoritative, so both old and new Kubewright versions can continue
-/// after an interruption.
+/// They count only while there is no `state.json`. The first write creates it, and removes them.
 struct LegacyState {
   let path: String
 
-  /// Deliberately invalid files that stop Kubewright versions with format 0 from using the
-  /// directory.
-  ///
-  /// Those versions would mistake missing files for a new cluster. They fail to decode these files
-  /// instead, and their error quotes the `moved` message. `isRetired` compares the exact bytes, so
-  /// the contents must never change.
-  private static let barriers = [
-    ("hosts.json", #"[{"name": "", "ssh": {"address": ""}, "nodeIP": "\#(moved)"}]"# + "\n"),
-    ("pod-subnets.json", #"{"": "\#(moved)"}"# + "\n"),
-  ]
-  private static let moved = "keep this file, and install a newer Kubewright: see state.json"
-  private static let others = [
-    "other-nodes.json", "etcd-members.json", "node-marks.json", "eks.json", "checks.json",
+  private static let names: [String] = [
+    "hosts.json", "pod-subnets.json", "other-nodes.json", "etcd-members.json", "node-marks.json",
+    "eks.json", "checks.json",
   ]
 
-  var isRetired: Bool {
-    Self.barriers.contains {
-      FileManager.default.contents(atPath: "\(path)/\($0)") == Data($1.utf8)
-    }
+  /// Whether the files are no data, but the placeholders that formats 1 and 2 had beside their
+  /// record.
+  var isPlaceholder: Bool {
+    let bytes: Data = FileManager.default.contents(atPath: "\(path)/hosts.json") ?? Data()
+    return String(decoding: bytes, as: UTF8.self).contains(#"Kubewright: see state.json"}]"#)
   }
 
   /// Returns the record from the directory's format 0 files; nil if there are none.
   /// - Throws: `Failure` (`state`) if a file is damaged.
   func record() throws -> StateRecord? {
-    let names = Self.barriers.map(\.0) + Self.others
-    guard !isRetired, names.contains(where: { access("\(path)/\($0)", F_OK) == 0 }) else {
-      return nil
-    }
     var files: [String: JSONValue] = [:]
-    for name in names {
+    for name in Self.names {
       let file: String = "\(path)/\(name)"
       guard let bytes = try JSONRecord.bytes(of: file) else { continue }
       files[name] = try JSONRecord.value(of: bytes, in: file)
     }
+    guard !files.isEmpty else { return nil }
     let journal: [JSONValue] = Journal.recent(in: path).map { entry -> JSONValue in
       var fields: [String: JSONValue] = ["event": .string(entry.event)]
       fields["stage"] = entry.stage.map(JSONValue.string)
@@ -57,11 +43,8 @@ struct LegacyState {
     return try JSONRecord.decode(StateRecord.self, from: Data(current.encoded), of: path)
   }
 
-  /// Replaces the previous files, after `state.json` has their content.
-  func retire() throws {
-    for (name, text) in Self.barriers {
-      try AtomicFile.update("\(path)/\(name)", to: Array(text.utf8))
-    }
-    for name in Self.others { unlink("\(path)/\(name)") }
+  /// Removes the files, after `state.json` has their content.
+  func remove() {
+    for name in Self.names { unlink("\(path)/\(name)") }
   }
 }

@@ -50,13 +50,6 @@ extension StateRecord {
     return whole
   }
 
-  /// Makes builds that do not know `departedMembers` refuse the record of a cluster with open groups.
-  ///
-  /// Their runs would remove the members' fence, and their service would remove members that still run.
-  package mutating func lockOutEarlierBuilds(from cluster: ClusterSpec) {
-    if !cluster.openGroups.isEmpty { departedMembers = departedMembers ?? [] }
-  }
-
   /// Forgets all but the last `count` removed members, and frees their pod subnets.
   ///
   /// A recent member may return with pods in its subnet, or need a `revoke`.

@@ -29,13 +29,16 @@ final class RecordFiles: RecordStore {
   }
 
   private var file: String { path + "/state.json" }
+  /// An empty file that tells a lost record from that of a new cluster.
+  private var marker: String { path + "/state.written" }
 
   func read() throws -> StateRecord {
-    let previous = LegacyState(path: path)
-    if let record = try previous.record() { return record }
     guard let bytes = try JSONRecord.bytes(of: file) else {
-      guard previous.isRetired else { return StateRecord() }
-      throw Failure(.state, "\(file) is missing", remedy: JSONRecord.remedy)
+      let previous = LegacyState(path: path)
+      guard PathKind(at: marker) == nil, !previous.isPlaceholder else {
+        throw Failure(.state, "\(file) is missing", remedy: JSONRecord.remedy)
+      }
+      return try previous.record() ?? StateRecord()
     }
     if let last = last.withLock({ $0 }), last.bytes == bytes { return last.record }
     let record = try StateRecord(bytes, of: file)
@@ -50,7 +53,8 @@ final class RecordFiles: RecordStore {
       let bytes = try JSONRecord.encode(record)
       try AtomicFile.update(file, to: bytes)
       last.withLock { $0 = (Data(bytes), record) }
-      try LegacyState(path: path).retire()
+      try AtomicFile.update(marker, to: [])
+      LegacyState(path: path).remove()
     }
   }
 

@@ -7,10 +7,7 @@ package import Values
 
 /// Backups and shared state contain a state directory, with the keys and the record.
 extension StateDirectory {
-  /// The directory's name in an archive.
-  ///
-  /// Format 0 had the files at the archive's root. Kubewright versions with that format find no
-  /// keys in a later archive, and so reject it before they change anything.
+  /// The directory's name in an archive; format 0 had the files at the archive's root.
   package static let archiveName = "state"
 
   /// The state directory of an archive that was unpacked into `directory`.

@@ -100,11 +100,6 @@ package struct StateRecord: Sendable, Equatable, Codable {
   package private(set) var outdatedHosts: [String]?
   /// nil until `kubewright maintain` has begun a patch or a reboot.
   package var patching: PatchRecord?
-  /// Set if the cluster has migrated from shared worker keys to per-node keys.
-  ///
-  /// Kubewright versions that use shared keys do not know this field, and therefore reject the
-  /// record.
-  package var usesNodeKeys: Bool?
 
   package init() {}
 
@@ -231,7 +226,7 @@ package struct UnfinishedRun: Sendable, Equatable, Codable {
 
 extension StateRecord {
   /// The format that this Kubewright version writes.
-  package static let format = 2
+  package static let format = 3
 
   private struct Header: Decodable {
     var format: Int

@@ -12,6 +12,7 @@ package enum Migrations {
     var record: JSONValue = stored
     if format < 1 { record = Format1.record(from: record) }
     if format < 2 { record = Format2.record(from: record) }
+    if format < 3 { record = Format3.record(from: record) }
     return record
   }
 
