@@ -79,10 +79,10 @@ etcd_release() (
 # with_etcd copies the output of `lab spec`, with that release, and with that directory as the first source.
 with_etcd() (
   programs=$(etcd_programs) && version=$(etcd_release) || exit
-  FOLDER="{folder: \"$programs\"}, " awk -v version="$version" '
+  DIRECTORY="{directory: \"$programs\"}, " awk -v version="$version" '
     /^  artifacts: / && (at = index($0, "[")) {
       print "  etcd: {version: " version "}"
-      $0 = substr($0, 1, at) ENVIRON["FOLDER"] substr($0, at + 1)
+      $0 = substr($0, 1, at) ENVIRON["DIRECTORY"] substr($0, at + 1)
     }
     { print }'
 )

@@ -234,9 +234,9 @@ network_plugins() {
 # `network_plugins` in place of the published binaries.
 with_release() (
   programs=$(release "$1") && plugins=$(network_plugins) || exit
-  FOLDERS="{folder: \"$programs\"}, {folder: \"$plugins\"}" awk '
+  DIRECTORIES="{directory: \"$programs\"}, {directory: \"$plugins\"}" awk '
     /^  artifacts: / && (at = index($0, "published")) {
-      $0 = substr($0, 1, at - 1) ENVIRON["FOLDERS"] substr($0, at + length("published"))
+      $0 = substr($0, 1, at - 1) ENVIRON["DIRECTORIES"] substr($0, at + length("published"))
     }
     { print }' | with_etcd
 )
@@ -272,7 +272,7 @@ serve_releases() {
   done
   python3 -m http.server --bind 127.0.0.1 --directory "$mirror" "$port" >/dev/null 2>&1 &
   server=$!
-  sources="{mirror: \"http://127.0.0.1:$port\"}, {folder: $plugins}, "
+  sources="{mirror: \"http://127.0.0.1:$port\"}, {directory: $plugins}, "
 }
 
 # install_static_libraries: the tools and archives that a static binary is linked from.

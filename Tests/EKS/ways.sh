@@ -39,7 +39,7 @@ hybrid_spec() {
   arn=arn:aws:rolesanywhere:$region:123456789012
   hybrid="trustAnchorARN: \"$arn:trust-anchor/1\", profileARN: \"$arn:profile/2\",
       roleARN: \"arn:aws:iam::123456789012:role/eks-hybrid-node\", certificates: certificates"
-  worker_spec "$1" '{folder: programs}, build' "cluster: $cluster, region: $region, hybrid: {$hybrid}" \
+  worker_spec "$1" '{directory: programs}, build' "cluster: $cluster, region: $region, hybrid: {$hybrid}" \
     | sed "s/cloudProvider: external, //; s/^      runtime:/      nodeIP: $2\n&/"
 }
 

@@ -12,7 +12,7 @@ servers=$network.11 pki=$work/.kubewright/$lab/pki
 # The lab's directory has only the image of CoreDNS, which kubeadm's hosts do not get either.
 write_spec() {
   "$kubewright" lab spec -f "$topology" --kubernetes "v$version" | with_release "$version" \
-    | sed '/^  addons:/d; s/^spec:/&\n  addons: {dns: {type: none}}/; s|, {folder: "[^"]*/lab"}||' >"$spec"
+    | sed '/^  addons:/d; s/^spec:/&\n  addons: {dns: {type: none}}/; s|, {directory: "[^"]*/lab"}||' >"$spec"
 }
 
 # new_cache SPEC gives `up` a cache with only the binaries and their digests. So it packs its uploads, as a first run

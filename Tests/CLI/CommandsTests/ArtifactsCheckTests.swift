@@ -38,7 +38,7 @@ struct ArtifactsCheckTests {
         kubernetes: {version: v1.34.3}
         addons: {dns: {type: none}}
         network: {policy: none}
-        artifacts: {sources: [{folder: programs}, {mirror: "http://127.0.0.1:1"}]}
+        artifacts: {sources: [{directory: programs}, {mirror: "http://127.0.0.1:1"}]}
         manifests: [pod.yaml]
         registries:
           - {name: "127.0.0.1:1", mirrors: ["127.0.0.1:2/cache"]}

@@ -88,7 +88,7 @@ import Testing
       spec:
         kubernetes: {version: v1.20.2}
         controlPlane: {endpoint: "10.0.0.1"}
-        artifacts: {sources: [{folder: programs}]}
+        artifacts: {sources: [{directory: programs}]}
         hosts:
           - {name: a, nodeIP: 10.0.0.1, roles: [etcd, control-plane, worker]}
 

@@ -65,7 +65,7 @@ struct ManualRealBinaryTests {
       metadata: {name: manual}
       spec:
         kubernetes: {version: \(release.output)}
-        artifacts: {sources: [{folder: programs}]}
+        artifacts: {sources: [{directory: programs}]}
         \(fragment.text.contains("\n  hosts:") ? "" : "hosts: [\(host)]")
       """,
       to: "base.yaml"

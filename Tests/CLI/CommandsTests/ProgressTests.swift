@@ -51,9 +51,7 @@ import Verify
   )
   func commandsThatReachHostsTakeATimeout(_ words: [String]) {
     #expect(throws: Never.self) {
-      for name in ["--timeout", "--patience"] {
-        _ = try KubewrightCommand.parseAsRoot(words + [name, "600"])
-      }
+      _ = try KubewrightCommand.parseAsRoot(words + ["--timeout", "600"])
     }
   }
 

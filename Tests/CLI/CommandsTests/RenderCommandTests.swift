@@ -19,7 +19,7 @@ import Testing
       spec:
         kubernetes: {version: v1.34.3}
         controlPlane: {virtualIP: 10.0.0.10}
-        artifacts: {sources: [{folder: programs}]}
+        artifacts: {sources: [{directory: programs}]}
         hosts: [{name: a, nodeIP: 10.0.0.1, roles: [etcd, control-plane, worker]}]
       \(keys)
       """,

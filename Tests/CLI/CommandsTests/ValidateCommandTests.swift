@@ -13,7 +13,7 @@ import Testing
       kubernetes: {version: v1.34.3}
       manifests: [apps]
       pki: {userAuthorities: authorities}
-      artifacts: {sources: [{folder: programs}, {bundle: bundle.tar}]}
+      artifacts: {sources: [{directory: programs}, {bundle: bundle.tar}]}
       registries:
         - {name: registry.example, login: {username: shop, passwordFile: password}}
       hosts:

@@ -33,7 +33,7 @@ write_bundle() {
   make_flannel "$work/programs"
   static_program "$work/programs/kubewright"
   ln -s "$(helm_program)" "$work/programs/helm"
-  folders=$(printf '{folder: "%s"}, ' "$work/programs" "$(etcd_programs)" \
+  folders=$(printf '{directory: "%s"}, ' "$work/programs" "$(etcd_programs)" \
     "$(release "$usual_release")" "$(network_plugins)" "$KUBEWRIGHT_CACHE/artifacts/lab")
   write_guide_spec "[$folders build]"
   run artifacts bundle --arch amd64 -o "$work/bundle.tar"

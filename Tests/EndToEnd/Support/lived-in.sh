@@ -20,7 +20,7 @@ export SOPS_AGE_KEY_FILE="$site/age.key"
 # write_hosts VERSION: three members, two API servers and two workers.
 write_hosts() {
   lab_spec --kubernetes "$1" --control-planes 3 \
-    | sed "/^  artifacts: /s|{folder:|{folder: $(dirname "$(helm_program)")}, &|
+    | sed "/^  artifacts: /s|{directory:|{directory: $(dirname "$(helm_program)")}, &|
       /name: \"node-2\"/,/roles:/s/, worker]/]/; /name: \"node-3\"/,/roles:/s/, control-plane, worker]/]/" >"$spec"
 }
 

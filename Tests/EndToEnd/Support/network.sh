@@ -17,7 +17,7 @@ write_network_spec() {
   patch=$1
   shift
   lab spec --kubernetes v1.34.3 "$@" | with_release 1.34.3 \
-    | sed "s|sources: \[|&{folder: \"$KUBEWRIGHT_NETWORK\"}, |" \
+    | sed "s|sources: \[|&{directory: \"$KUBEWRIGHT_NETWORK\"}, |" \
     | merged "$patch" >"$spec"
 }
 

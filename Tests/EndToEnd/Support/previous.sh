@@ -22,3 +22,7 @@ previous_binary() (
   fi
   printf '%s\n' "${KUBEWRIGHT_FORMER:-$binary}"
 )
+
+# to_previous_keys SPEC... gives the sources the key of earlier commits, and to_current_keys SPEC... takes that back.
+to_previous_keys() { sed -i -E 's/(\{|- )directory:/\1folder:/g' "$@"; }
+to_current_keys() { sed -i -E 's/(\{|- )folder:/\1directory:/g' "$@"; }

@@ -72,7 +72,7 @@ data: {a: $(printf %s "$(password "data$1")" | base64)}
 stringData: {b: $(password "text$1")}
 END
   sed -e '/^  hostDefaults:/,+1d' -e '/^  network:/d' -e 's/passwordFile: password/passwordFile: registry/' \
-    -e "/^  artifacts: /s|{folder:|{folder: $(dirname "$(helm_program)")}, &|" "$spec" >"$planted"
+    -e "/^  artifacts: /s|{directory:|{directory: $(dirname "$(helm_program)")}, &|" "$spec" >"$planted"
   cat >>"$planted" <<END
   addons: {componentMetrics: {}}
   network: {policy: none, httpProxy: {url: "http://127.0.0.1:9", login: {username: me, passwordFile: proxy}}}

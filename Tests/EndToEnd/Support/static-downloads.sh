@@ -57,7 +57,7 @@ with_static_downloads() (
   DOWNLOADS=$downloads awk '
     function replace(text, directory) {
       at = index($0, text)
-      if (at) $0 = substr($0, 1, at - 1) "{folder: \"" ENVIRON["DOWNLOADS"] "/" directory "\"}" substr($0, at + length(text))
+      if (at) $0 = substr($0, 1, at - 1) "{directory: \"" ENVIRON["DOWNLOADS"] "/" directory "\"}" substr($0, at + length(text))
     }
     /^  artifacts: / { replace("published", "published"); replace("{directory: images}", "images") }
     { print }'

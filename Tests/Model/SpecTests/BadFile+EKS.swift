@@ -112,7 +112,7 @@ extension BadFile {
         .replacing("arn:aws:iam::123456789012:role/nodes", with: "arn:aws:sts::1:x")
         .replacing(
           "  hosts:",
-          with: "  artifacts: {sources: [{folder: programs}]}\n"
+          with: "  artifacts: {sources: [{directory: programs}]}\n"
             + "  network: {cni: {type: bridge}}\n  hosts:"
         )
         .replacing("- name: a", with: "- name: a\n      nodeIP: 10.96.0.7"),

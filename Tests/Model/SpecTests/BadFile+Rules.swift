@@ -36,7 +36,7 @@ extension BadFile {
         ("mode: iptables", "mode: iptables\n    cni: {type: flannel}"),
         (
           "  hosts:",
-          "  artifacts: {sources: [{folder: x}]}\n  addons: {metrics: metrics-server}\n  hosts:"
+          "  artifacts: {sources: [{directory: x}]}\n  addons: {metrics: metrics-server}\n  hosts:"
         ),
         ("[etcd, control-plane, worker]", "[etcd, control-plane]"),
       ],

@@ -267,6 +267,13 @@ extension BadFile {
       ]
     ),
     Self(
+      "a source that is called folder",
+      edits: [("  hosts:", "  artifacts:\n    sources: [{folder: x}]\n  hosts:")],
+      expected: [
+        "c.yaml:18:16: error: spec.artifacts.sources[0].folder: is unknown (allowed: mirror, directory, bundle); did you mean 'directory'?"
+      ]
+    ),
+    Self(
       "sources of programs",
       edits: [
         (

@@ -27,7 +27,7 @@ struct DecodingTests {
         audit: {maxAge: 1, maxBackup: 2, maxSize: 3}
         etcd: {version: v3.4.23}
         artifacts:
-          sources: [{folder: /srv/programs}, {mirror: "https://m.example/k"}, build, published]
+          sources: [{directory: /srv/programs}, {mirror: "https://m.example/k"}, build, published]
         hosts:
           - name: leaf-1.rack
             ssh:
@@ -112,7 +112,7 @@ struct DecodingTests {
 
   @Test(arguments: [
     ("version: v1.30.4", "version: v1.23.4"),
-    ("  hosts:", "  artifacts: {sources: [published, {folder: mine}]}\n  hosts:"),
+    ("  hosts:", "  artifacts: {sources: [published, {directory: mine}]}\n  hosts:"),
     ("  hosts:", "  artifacts: {sources: [published, {directory: mine}]}\n  hosts:"),
   ])
   func acceptsDockerWithDockershimOrADirectory(_ edit: (String, String)) {

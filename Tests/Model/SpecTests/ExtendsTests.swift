@@ -107,7 +107,7 @@ struct ExtendsTests {
         audit: {policyFile: \(path)}
         controlPlane: {oidc: {issuerURL: "https://a.example", clientID: a, caFile: \(path)}}
         network: {httpProxy: {url: "http://p.example", login: {username: u, passwordFile: \(path)}}}
-        artifacts: {sources: [published, {folder: \(path)}, {bundle: \(path)}]}
+        artifacts: {sources: [published, {directory: \(path)}, {bundle: \(path)}]}
         registries: [{name: r.example, caFile: \(path), login: {username: u, passwordFile: \(path)}}]
         manifests: [\(path), "https://a.example/a@sha256:\(Digest(of: ""))"]
         charts:

@@ -22,7 +22,7 @@ import Values
           kubernetes: {version: v1.20.2}
           controlPlane: {endpoint: "10.0.0.1"}
           pki: {userAuthorities: "\(written)"}
-          artifacts: {sources: [published, {folder: "\(written)"}, build]}
+          artifacts: {sources: [published, {directory: "\(written)"}, build]}
           registries:
             - name: r.example
               caFile: "\(written)"

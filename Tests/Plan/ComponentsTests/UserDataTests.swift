@@ -137,7 +137,7 @@ import Values
     (sandbox.text(of: "/stub/calls") ?? "").split(separator: "\n").map(String.init)
   }
 
-  private static let up = "up --yes --no-verify --patience 300 -f \(directory)/cluster.yaml"
+  private static let up = "up --yes --no-verify --timeout 300 -f \(directory)/cluster.yaml"
 
   @Test("an instance downloads the binary once, and runs it at every boot")
   func boots() async throws {

@@ -30,7 +30,7 @@ import Values
     defer { scratch.remove() }
     let text: String = """
       {apiVersion: kubewright/v1alpha1, kind: Cluster, metadata: {name: a}, spec: {
-        kubernetes: {version: v1.20.2}, artifacts: {sources: [{folder: "\(scratch.path)"}]},
+        kubernetes: {version: v1.20.2}, artifacts: {sources: [{directory: "\(scratch.path)"}]},
         hosts: [{name: a, nodeIP: 192.0.2.1, roles: [etcd, control-plane, worker]}]}}
       """
     let cluster: ClusterSpec = try #require(SpecReader.read(text: text, file: "c").spec)

@@ -83,10 +83,6 @@ struct InitCommand: ConsoleCommand {
   @Option(help: ArgumentHelp("Wait this long for slow hosts.", valueName: "seconds"))
   var timeout: Int?
 
-  /// The previous name of --timeout.
-  @Option(help: .hidden)
-  var patience: Int?
-
   @Argument(help: HostArguments.help)
   var hosts: [String] = []
 
@@ -165,7 +161,7 @@ struct InitCommand: ConsoleCommand {
     // The commands that the user runs next need these options too.
     let options = [
       sshConfig.map { "--ssh-config=\($0)" },
-      (timeout ?? patience).map { "--timeout=\($0)" },
+      timeout.map { "--timeout=\($0)" },
     ].compactMap(\.self)
     let spec = try SpecOptions.parse(options)
     let members = try members()

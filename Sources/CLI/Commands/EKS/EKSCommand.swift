@@ -90,10 +90,6 @@ struct EKSDiscoverCommand: ConsoleCommand {
   @Option(help: ArgumentHelp("How long to wait for instance metadata.", valueName: "seconds"))
   var timeout: Int = 30
 
-  /// The previous name of --timeout.
-  @Option(help: .hidden)
-  var patience: Int?
-
   @Option(name: .shortAndLong, help: "The output format: text or json.")
   var output: OutputFormat = .text
 
@@ -103,7 +99,7 @@ struct EKSDiscoverCommand: ConsoleCommand {
       endpoint: endpoint,
       certificateAuthority: certificateAuthority
     )
-    let found = try await aws.with(totalTimeout: .seconds(max(0, patience ?? timeout))) {
+    let found = try await aws.with(totalTimeout: .seconds(max(0, timeout))) {
       try await ClusterDiscovery(known, context: $0).findings + $0.identity()
     }
     let text = try listing(found, output, "NAME VALUE SOURCE") {

@@ -47,10 +47,6 @@ struct SpecOptions: ParsableArguments {
   )
   var seconds: Int?
 
-  /// The previous name of --timeout.
-  @Option(name: .customLong("patience"), help: .hidden)
-  var formerSeconds: Int?
-
   static let usualPath: String = "cluster.yaml"
 
   /// The spec of a command without `-f`.
@@ -65,7 +61,7 @@ struct SpecOptions: ParsableArguments {
   private var source: SpecSource { SpecSource(path: path) }
 
   /// The value of --timeout; more than a week would overflow ssh's settings.
-  var wait: Duration? { (seconds ?? formerSeconds).map { .seconds(min(max(0, $0), 7 * 86_400)) } }
+  var wait: Duration? { seconds.map { .seconds(min(max(0, $0), 7 * 86_400)) } }
 
   /// How long a stage may take to become healthy.
   var healthLimit: Duration { wait ?? HealthCheck.defaultTimeout }
@@ -246,7 +242,7 @@ struct SpecOptions: ParsableArguments {
     let passwords = SudoPasswords(of: spec.hosts)
     return try await ClusterSession.with(
       spec,
-      text: Migrations.spec(text),
+      text: text,
       state: StateDirectory(besideSpec: path, cluster: spec.name),
       artifacts: ArtifactStore(cache: cacheDirectory() + "/artifacts", own: ownBinary()),
       needsRelease: needsRelease,

@@ -221,8 +221,7 @@ extension Codec where Value == ArtifactsSpec.Source {
             + "the images.",
           codec: .path("a directory", example: "programs"),
           make: { .directory($0) },
-          get: { if case .directory(let path) = $0 { path } else { nil } },
-          aliases: ["folder"]
+          get: { if case .directory(let path) = $0 { path } else { nil } }
         ),
         Pair(
           key: "bundle",

@@ -159,7 +159,7 @@ extension Codec {
     let choices = words.map { Choice(word: $0.word, doc: $0.doc) }
     let keys = pairs.map(\.key)
     return Self(
-      shape: .wordOrPair(choices, pairs.flatMap(\.fields)),
+      shape: .wordOrPair(choices, pairs.map(\.field)),
       read: { node, path, context in
         if case .scalar = node.content {
           guard let scalar = context.scalar(node, path, expected: noun) else { return nil }
@@ -186,7 +186,7 @@ extension Codec {
           context.reject(path, at: node.position, "must have just one key", allowed: keys)
           return nil
         }
-        guard let pair = pairs.first(where: { ([$0.key] + $0.aliases).contains(entry.key) }) else {
+        guard let pair = pairs.first(where: { $0.key == entry.key }) else {
           context.unknown(entry, path, among: keys)
           return nil
         }
@@ -212,20 +212,8 @@ struct Pair<Value: Sendable>: Sendable {
   let codec: Codec<String>
   let make: @Sendable (String) -> Value
   let get: @Sendable (Value) -> String?
-  /// Previous names of the key, which are still read.
-  var aliases: [String] = []
 
-  var fields: [FieldShape] {
-    ([key] + aliases).map { name in
-      var field: FieldShape = FieldShape(
-        key: name,
-        doc: doc,
-        presence: .required,
-        shape: codec.shape,
-        change: .ofKeys
-      )
-      field.isAlias = name != key
-      return field
-    }
+  var field: FieldShape {
+    FieldShape(key: key, doc: doc, presence: .required, shape: codec.shape, change: .ofKeys)
   }
 }

@@ -52,6 +52,7 @@ enum KeySynonyms {
     "network.cni": ["cniconfig", "kubenetworkplugin"],
     "network.proxy": ["kubeproxy", "disablekubeproxy", "kubeproxyremove"],
     "network.proxy.config": ["kubeproxyarg"],
+    "artifacts.sources[].directory": ["folder"],
     "charts": ["helm", "helmreleases", "extensions"],
     "charts[].chart": ["chartname"],
     "manifests": ["extramanifests"],

@@ -71,8 +71,6 @@ struct FieldShape: Sendable {
   var isInExamples = false
   /// Whether a string is accepted as shorthand for the mapping.
   var mayBeText = false
-  /// Whether this is a previous name of another key, which the manual does not list.
-  var isAlias: Bool = false
 
   var isRequired: Bool {
     if case .required = presence { return true }

@@ -126,7 +126,7 @@ enum KeyDescription {
     case .choice(let choices) where choices.count > 1: return [(choices, key)]
     case .list(let item, _): return choices(in: item, key: "\(key)[]")
     case .wordOrPair(let words, let pairs):
-      let forms = pairs.filter { !$0.isAlias }.map { Choice(word: "{\($0.key): …}", doc: $0.doc) }
+      let forms = pairs.map { Choice(word: "{\($0.key): …}", doc: $0.doc) }
       return [(words + forms, key)]
     default: return []
     }
@@ -157,7 +157,7 @@ enum KeyDescription {
     case .record, .map: return "[a mapping](#\(anchor(path)))"
     case .wordOrPair(let words, let pairs):
       return
-        (words.map { "`\($0.word)`" } + pairs.filter { !$0.isAlias }.map { "`{\($0.key): …}`" })
+        (words.map { "`\($0.word)`" } + pairs.map { "`{\($0.key): …}`" })
         .joined(separator: ", ")
     }
   }

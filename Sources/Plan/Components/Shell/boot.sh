@@ -56,7 +56,7 @@ esac
 
 tries=3
 while :; do
-  "$program" up --yes --no-verify --patience 300 -f "$folder/cluster.yaml"
+  "$program" up --yes --no-verify --timeout 300 -f "$folder/cluster.yaml"
   code=$?
   tries=$((tries - 1))
   # 1 is a failure that can pass, such as a network that is late. Other codes stay the same.

@@ -72,7 +72,7 @@ package struct LabClusterSpec: Sendable {
     if !lab.topology.cluster.contains(where: { $0.key == "artifacts" }) {
       // No registry has the images that the lab builds.
       let directory = images.directory.jsonQuoted
-      lines.append("  artifacts: {sources: [published, build, {folder: \(directory)}]}")
+      lines.append("  artifacts: {sources: [published, build, {directory: \(directory)}]}")
       if !images.dnsImages.allSatisfy(\.exists),
         !lab.topology.cluster.contains(where: { $0.key == "addons" })
       {
