@@ -14,8 +14,6 @@ CODE = r"^ *```(?s:.*?)^ *```|`[^`]*`"
 OUTWARD_LINK = re.compile(rf"{CODE}|(\]\(|^\[[^\]]+\]: )\.\./([^)\s]*)", re.MULTILINE)
 LIST_AFTER_TEXT = re.compile(rf"(^(?![-*] |\d+\. |```)\S.*\n)(?=[-*] |1\. )|{CODE}", re.MULTILINE)
 PAGE_LINK = re.compile(r"\[([^\]]+)\]\(([\w-]+\.md)\)")
-# Pages that are not in the navigation, because few readers need them. Other pages link to them.
-UNLISTED = {"earlier-builds.md"}
 
 Entries = list[dict[str, "str | Entries"]]
 
@@ -51,7 +49,7 @@ def prepare(folder: Path, repository: str, commit: str) -> None:
     # GitHub redirects from blob/ to tree/ for a directory.
     root = f"{repository}/blob/{commit}" if repository else ""
     index = (folder / "docs/README.md").read_text()
-    listed = {"README.md"} | UNLISTED | {page for _, page in PAGE_LINK.findall(index)}
+    listed = {"README.md"} | {page for _, page in PAGE_LINK.findall(index)}
     for page in sorted(folder.glob("docs/*.md")):
         if page.name not in listed:
             sys.exit(f"site: docs/{page.name} is not in the navigation; list it in docs/README.md")
