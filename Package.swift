@@ -125,7 +125,7 @@ let package = Package(
     // Diagnostic rules that turn evidence about a cluster into findings.
     .target(
       name: "Findings",
-      dependencies: ["Essentials", "Values", "Spec", "Facts", "PKI", "Components"],
+      dependencies: ["Essentials", "Values", "Manifests", "Spec", "Facts", "PKI", "Components"],
       plugins: ["Embed"]
     ),
     // The HTTPS trust store, and explanations for rejected server certificates.
@@ -302,7 +302,8 @@ let package = Package(
     .testTarget(
       name: "FindingsTests",
       dependencies: [
-        "Essentials", "Values", "Spec", "Facts", "PKI", "Findings", "TestSupport", "TestTraits",
+        "Essentials", "Values", "Manifests", "Spec", "Facts", "PKI", "Findings", "TestSupport",
+        "TestTraits",
       ]
     ),
     .testTarget(

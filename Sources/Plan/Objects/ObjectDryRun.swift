@@ -169,7 +169,7 @@ package struct ObjectDryRun: Sendable {
         + "    kubectl patch crd \(object.name) --subresource status --type merge -p '{\"status\": {\"storedVersions\": [\"\(stored)\"]}}'"
     }
     if object.kind == "PersistentVolumeClaim", field.hasPrefix("spec.resources"),
-      let size = present?["spec"]?["resources"]?["requests"]?["storage"]?.string
+      let size = present.map(ClaimView.init)?.size
     {
       return "a claim cannot shrink: request its current size, \(TerminalText.escape(size))"
     }
@@ -194,7 +194,7 @@ package struct ObjectDryRun: Sendable {
   }
 
   private func replacement() -> ObjectComparison.Pending {
-    let isActive = present?["status"]?["active"]?.integer ?? 0 > 0
+    let isActive = WorkloadView(present ?? .null).count("active") > 0
     var replacement = pending("replace it, so that it runs again")
     replacement.change.note = isActive ? "its running pods are deleted" : nil
     replacement.change.runsOrReplaces = true
@@ -221,8 +221,7 @@ package struct ObjectDryRun: Sendable {
       change.action = .update
       // A suspended Job starts through an update.
       change.runsOrReplaces =
-        run != nil && present["spec"]?["suspend"]?.bool == true
-        && after["spec"]?["suspend"]?.bool != true
+        run != nil && WorkloadView(present).isSuspended && !WorkloadView(after).isSuspended
       change.diff = ObjectChange.diff(of: rendered ?? object, from: present, to: after)
       change.summary =
         if ApplySet.isParent(object) {

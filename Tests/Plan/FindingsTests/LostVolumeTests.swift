@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import TestSupport
 import TestTraits
 import Testing
@@ -19,7 +20,9 @@ struct LostVolumeTests {
       "nodeAffinity": ["required": ["nodeSelectorTerms": [["matchExpressions": [rule]]]]],
     ]
     let object: JSONValue = ["metadata": ["name": "db"], "spec": spec.merging(source)]
-    var volume = try #require(NodeVolume(object, among: nodes))
+    var volume = try #require(
+      NodeVolume(VolumeView(object), among: nodes.map { NodeView(["metadata": $0]) })
+    )
     volume.pods = [NodeVolume.Pod(name: "db-0", node: nil)]
     return volume
   }

@@ -3,6 +3,7 @@
 import Components
 import Facts
 import Findings
+import Manifests
 import PKI
 import Spec
 import TestSupport

@@ -348,7 +348,8 @@ import Values
       ["name": "b", "labels": ["host": "b", "zone": "1"]],
     ]
     let bound: JSONValue = ["spec": ["nodeAffinity": affinity, "claimRef": ["name": "data"]]]
-    let volume = try #require(NodeVolume(bound, among: nodes))
+    let views: [NodeView] = nodes.map { NodeView(["metadata": $0]) }
+    let volume = try #require(NodeVolume(VolumeView(bound), among: views))
     #expect(volume.isOnly(on: ["a"]) == isLost)
   }
 

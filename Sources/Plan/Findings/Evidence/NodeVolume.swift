@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Values
+package import Manifests
+import Values
 
 /// A PersistentVolume that holds a claim's data on a node's disk, or that only some nodes can use.
 ///
@@ -36,26 +37,18 @@ package struct NodeVolume: Sendable, Equatable {
   private let terms: [JSONValue]
 
   /// Returns nil if the volume has no claim, or neither a path nor a required node affinity.
-  ///
-  /// `nodes` holds the metadata of each node.
-  package init?(_ volume: JSONValue, among nodes: [JSONValue]) {
-    let spec: JSONValue? = volume["spec"]
-    let terms: [JSONValue] = spec?["nodeAffinity"]?["required"]?["nodeSelectorTerms"]?.array ?? []
-    let path: String? = (spec?["local"] ?? spec?["hostPath"])?["path"]?.string
-    guard let claim = spec?["claimRef"]?["name"]?.string, path != nil || !terms.isEmpty else {
-      return nil
-    }
-    name = volume["metadata"]?["name"]?.string ?? ""
-    namespace = spec?["claimRef"]?["namespace"]?.string ?? ""
-    claimName = claim
-    isBound = volume["status"]?["phase"] == "Bound"
-    self.path = path
-    // Without a type, the kubelet checks nothing, and the container runtime makes a directory.
-    let type: String? = spec?["hostPath"].map { $0["type"]?.string ?? "" }
-    isMadeOnDemand = type == "" || type == "DirectoryOrCreate" || type == "FileOrCreate"
-    isProvisioned = volume["metadata"]?["annotations"]?["pv.kubernetes.io/provisioned-by"] != nil
+  package init?(_ volume: VolumeView, among nodes: [NodeView]) {
+    let terms: [JSONValue] = volume.nodeTerms
+    guard let claim = volume.claim, volume.path != nil || !terms.isEmpty else { return nil }
+    name = volume.name
+    namespace = claim.namespace
+    claimName = claim.name
+    isBound = volume.isBound
+    path = volume.path
+    isMadeOnDemand = volume.isMadeOnDemand
+    isProvisioned = volume.provisioner != nil
     self.terms = terms
-    matchingNodes = nodes.filter { Self.fits($0, terms) }.compactMap { $0["name"]?.string }
+    matchingNodes = nodes.filter { Self.fits($0, terms) }.map(\.name)
   }
 
   /// `NAMESPACE/NAME`.
@@ -101,13 +94,13 @@ package struct NodeVolume: Sendable, Equatable {
   }
 
   /// Source: NodeSelectorTerm in the API reference of Kubernetes.
-  private static func fits(_ node: JSONValue, _ terms: [JSONValue]) -> Bool {
+  private static func fits(_ node: NodeView, _ terms: [JSONValue]) -> Bool {
     terms.contains { term in
       let labels: [Bool] = (term["matchExpressions"]?.array ?? []).map {
-        holds($0, for: node["labels"]?[$0["key"]?.string ?? ""]?.string)
+        holds($0, for: node.label($0["key"]?.string ?? ""))
       }
       let fields: [Bool] = (term["matchFields"]?.array ?? []).map {
-        holds($0, for: node["name"]?.string)
+        holds($0, for: node.name)
       }
       return Set(labels + fields) == [true]
     }

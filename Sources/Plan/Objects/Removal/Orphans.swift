@@ -32,11 +32,7 @@ package struct Orphans: Sendable {
   /// The claims that a successor can mount while its predecessor runs.
   var sharedClaims: Set<String> {
     Set(
-      claims.filter { _, claim in
-        (claim["spec"]?["accessModes"]?.array ?? []).contains {
-          $0 == "ReadWriteMany" || $0 == "ReadOnlyMany"
-        }
-      }.keys
+      claims.filter { ClaimView($0.value).isShared }.keys
     )
   }
 }

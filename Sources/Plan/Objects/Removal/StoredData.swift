@@ -100,10 +100,9 @@ package struct StoredData: Sendable {
     let claims = try objects(in: List(kind: Self.claim, namespace: secret.namespace))
     let own = claims.filter { $0.release.isEmpty || $0.release == secret.release }
     if let claim = own.first(where: { !leaving.contains($0.identity) }) { return claim }
-    return try objects(in: List(kind: Self.volume, namespace: nil)).first { volume in
-      let spec = volume.content["spec"]
-      return spec?["persistentVolumeReclaimPolicy"]?.string == "Retain"
-        && spec?["claimRef"]?["namespace"]?.string == secret.namespace
+    return try objects(in: List(kind: Self.volume, namespace: nil)).first {
+      let volume = VolumeView($0.content)
+      return volume.isRetained && volume.claim?.namespace == secret.namespace
     }
   }
 

@@ -2,6 +2,7 @@
 
 import Catalog
 import ClusterAPI
+import Manifests
 import Values
 
 /// The effect on pods of draining their nodes one after the other.
@@ -113,8 +114,7 @@ extension ClusterClients {
       let unfinished: String = "status.phase!=Succeeded,status.phase!=Failed".percentEncoded
       let pods = try await api.skim("/api/v1/pods?fieldSelector=\(unfinished)") { NodePod($0) }
       let room = try await api.skim("/api/v1/nodes") { node in
-        let status = NodeStatus(node)
-        return (status, NodeResources(node["status"]?["allocatable"]))
+        (NodeStatus(node), NodeResources(NodeView(node).status["allocatable"]))
       }
       var blocked: [String: String] = [:]
       let strict = try await api.namespacesWithoutSpareDisruptions()
@@ -185,12 +185,9 @@ extension KubernetesAPI {
   /// The namespaces in which a disruption budget allows no eviction now.
   fileprivate func namespacesWithoutSpareDisruptions() async throws -> Set<String> {
     for version in ["v1", "v1beta1"] {
-      let budgets = try await list("/apis/policy/\(version)/poddisruptionbudgets")
+      let budgets = try await list("/apis/policy/\(version)/poddisruptionbudgets", ObjectView.init)
       guard !budgets.isEmpty else { continue }
-      return Set(
-        budgets.filter { $0["status"]?["disruptionsAllowed"]?.integer == 0 }
-          .compactMap { $0["metadata"]?["namespace"]?.string }
-      )
+      return Set(budgets.filter { $0.status["disruptionsAllowed"] == 0 }.map(\.namespace))
     }
     return []
   }

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Findings
+import Manifests
 import Planner
 import Values
 
@@ -12,11 +13,13 @@ struct VolumeReader: Sendable {
   /// Returns them without their pods; it costs one request if there are none.
   func volumes() async throws -> [NodeVolume] {
     try await clients.withAnyAPI { api in
-      let objects: [JSONValue] = try await api.skim("/api/v1/persistentvolumes") {
-        NodeVolume($0, among: []) == nil ? nil : $0
+      let objects: [VolumeView] = try await api.skim("/api/v1/persistentvolumes") {
+        NodeVolume(VolumeView($0), among: []) == nil ? nil : VolumeView($0)
       }.compactMap(\.self)
       guard !objects.isEmpty else { return [] }
-      let nodes: [JSONValue] = try await api.skim("/api/v1/nodes") { $0["metadata"] ?? .null }
+      let nodes: [NodeView] = try await api.skim("/api/v1/nodes") {
+        NodeView(["metadata": NodeView($0).metadata])
+      }
       return objects.compactMap { NodeVolume($0, among: nodes) }
     }
   }
