@@ -107,16 +107,16 @@ package struct ApplyOperation: Sendable {
   }
 
   private func observe(_ progress: inout RunProgress) async throws -> ObservedCluster {
-    var observer: Observer = session.stateReader.observer(
-      for: intent,
-      in: progress.failedApplications.isEmpty ? scope : .infrastructure
+    let run = RunContext(
+      intent,
+      in: scope,
+      naming: await approval.naming,
+      rebuilds: progress.rebuilds,
+      moved: progress.moved,
+      failed: progress.failedWorkers.merging(progress.failedMembers.failures) { $1 },
+      applicationFailures: progress.failedApplications
     )
-    observer.moved = progress.moved
-    observer.failed = progress.failedWorkers.merging(progress.failedMembers.failures) { $1 }
-    observer.applicationFailures = progress.failedApplications
-    observer.rebuilds = progress.rebuilds
-    observer.naming = await approval.naming
-    let found: ObservedCluster = try await observer.observe()
+    let found: ObservedCluster = try await session.stateReader.observer(for: run).observe()
     progress.rebuilds = []
     progress.moved = found.observedState.previousAddresses
     return found

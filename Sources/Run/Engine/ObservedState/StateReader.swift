@@ -130,8 +130,10 @@ package struct StateReader: Sendable {
   }
 
   package func observer(for intent: Intent, in scope: PlanScope = .everything) -> Observer {
-    Observer(stateReader: self, intent: intent, scope: scope)
+    observer(for: RunContext(intent, in: scope))
   }
+
+  package func observer(for run: RunContext) -> Observer { Observer(stateReader: self, run: run) }
 
   /// Reads everything, and returns what a run would do.
   package func plan(
@@ -141,9 +143,7 @@ package struct StateReader: Sendable {
   ) async throws
     -> ClusterPlan
   {
-    var reader = observer(for: intent)
-    reader.naming = naming
-    reader.rebuilds = rebuilds
+    let reader: Observer = observer(for: RunContext(intent, naming: naming, rebuilds: rebuilds))
     return try Planner.plan(try await reader.observe().observedState, for: intent)
   }
 

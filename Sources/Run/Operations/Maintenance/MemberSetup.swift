@@ -189,13 +189,14 @@ struct MemberSetup: Sendable {
     let names: Set<String> = Set(hosts.map(\.name))
     try await session.connecting(to: cluster(with: hosts)) { run in
       try await mend(hosts, run.fleet)
-      var observer: Observer = run.stateReader.observer(for: .admit, in: .infrastructure)
+      var others: [String: Failure] = [:]
       for host in run.cluster.hosts where host.isOnlyWorker && !names.contains(host.name) {
-        observer.failed[host.name] = Failure(.step, host: host.name, "is not part of this run")
+        others[host.name] = Failure(.step, host: host.name, "is not part of this run")
       }
       // Rebuild returning machines: their old pod subnet may belong to another node by now.
-      observer.rebuilds = hosts.filter { $0.membership?.phase == .returning }.map(\.name)
-      let found: ObservedCluster = try await observer.observe()
+      let returning: [String] = hosts.filter { $0.membership?.phase == .returning }.map(\.name)
+      let join = RunContext(.admit, in: .infrastructure, rebuilds: returning, failed: others)
+      let found: ObservedCluster = try await run.stateReader.observer(for: join).observe()
       let skipped: [Failure] = hosts.filter { !$0.hasJoined }.compactMap { host in
         var failure: Failure? = found.observedState.skipped[host.name]
         failure?.host = host.name
@@ -208,10 +209,10 @@ struct MemberSetup: Sendable {
         host.rebuild?.sharedImageStore.map { "\(host.host):\($0)" }
       }
       if let loss = plan.losses.first(where: { !imageStores.contains($0.name) }) {
-        let host: String? = observer.rebuilds.first { loss.name.hasPrefix("\($0):") }
+        let host: String? = returning.first { loss.name.hasPrefix("\($0):") }
         throw Failure(.state, host: host, "joining would \(loss)", remedy: "reset the machine")
       }
-      plan.skippedHosts.removeAll { observer.failed[$0] != nil }
+      plan.skippedHosts.removeAll { others[$0] != nil }
       plan.skipped = plan.skippedHosts.compactMap { found.observedState.skipped[$0]?.description }
       if !plan.isEmpty { await run.events(.follows(plan)) }
       var applier: Applier = Applier(found, run.stateReader, timeout: limit)

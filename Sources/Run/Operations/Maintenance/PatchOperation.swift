@@ -150,17 +150,19 @@ package struct PatchOperation: Sendable {
 
   /// Members may differ from the spec, because a patch brings them along.
   private func requireNoDrift() async throws {
-    var observer: Observer = session.stateReader.observer(for: .up, in: .infrastructure)
-    func drift() async throws -> ClusterPlan? {
-      let found: ObservedState = try await observer.observe().observedState
+    func drift(skipping failed: [String: Failure]) async throws -> ClusterPlan? {
+      let run = RunContext(.up, in: .infrastructure, failed: failed)
+      let found: ObservedState = try await session.stateReader.observer(for: run).observe()
+        .observedState
       let plan: ClusterPlan = try Planner.plan(found, for: .up)
       return plan.isEmpty && RunLeftovers(found).blockers.isEmpty ? nil : plan
     }
-    guard try await drift() != nil else { return }
+    guard try await drift(skipping: [:]) != nil else { return }
+    var members: [String: Failure] = [:]
     for host in session.cluster.members {
-      observer.failed[host.name] = Failure(.step, host: host.name, "is not compared")
+      members[host.name] = Failure(.step, host: host.name, "is not compared")
     }
-    guard let plan = try await drift() else { return }
+    guard let plan = try await drift(skipping: members) else { return }
     throw Failure(
       .state,
       "\(plan.cluster) does not match its spec, and a patch would change that too",
