@@ -25,6 +25,7 @@ from pathlib import Path
 
 ROOT = Path(__file__).resolve().parent.parent
 ADDONS = Path("Sources/Model/Spec/Addons/Addon.swift")
+SOFTWARE = Path("Sources/Model/Catalog/Facts/Software.swift")
 FACTS = Path("Sources/Model/Catalog/Tables/facts.txt")
 PUBLICATIONS = Path("Sources/Model/Catalog/Tables/publications.txt")
 MINORS = Path("Sources/Model/Catalog/Tables/end-of-life.txt")
@@ -61,33 +62,46 @@ class Part:
     home: str = ""
     charts: tuple[str, ...] = ()
     minors: Minors = Minors.BY_HAND
+    # The start of a binary's URLs, up to the release.
+    place: str = ""
+
+
+def raw_values(table: str) -> dict[str, str]:
+    """Returns the raw values of the cases that a Swift file declares."""
+    return {case: value or case for case, value in re.findall(r'^ +case (\w+)(?: = "(.+)")?$', table, re.MULTILINE)}
+
+
+def binaries() -> list[Part]:
+    """Returns the rows of `Software.upstream` that have a default release."""
+    table = (ROOT / SOFTWARE).read_text()
+    names = raw_values(table)
+    rows = dict(re.findall(r"case \.(\w+):\n(?: *//.*\n)* *Upstream\(\n((?: {8}.*\n)+)", table))
+    if rows.keys() != names.keys():
+        sys.exit(f"{SOFTWARE}: each case must have a row of its own, with each argument on a line of its own")
+    minors = {"minors": Minors.ALWAYS, "minorsAfterSilence": Minors.AFTER_SILENCE, "patches": Minors.BY_HAND}
+    parts = []
+    for case, name in names.items():
+        row = dict(re.findall(r'^ {8}(\w+):\s+[."]([^"\n,]+)', rows[case], re.MULTILINE))
+        if row["updates"] != "byHand":
+            place = row["url"].partition("{version}")[0].removesuffix("v")
+            parts.append(Part(name, row["fact"], row["project"], minors=minors[row["updates"]], place=place))
+        elif "fact" in row:
+            parts.append(Part(name, row["fact"]))
+    return parts
 
 
 def addons() -> list[Part]:
     """Returns the rows of `Addon.all`."""
     table = (ROOT / ADDONS).read_text()
-    rows = re.findall(r'Addon\(\s*name: "(.+?)",\s*image: \.(\w+)', table)
-    if len(rows) != table.count("Addon("):
-        sys.exit(f"{ADDONS}: each row must begin with a literal name and image")
-    return [Part(name, fact) for name, fact in rows]
+    names = raw_values(table)
+    rows = dict(re.findall(r"Addon\(\s*kind: \.(\w+),\s*image: \.(\w+)", table))
+    if rows.keys() != names.keys():
+        sys.exit(f"{ADDONS}: each kind must have a row that begins with a literal kind and image")
+    return [Part(names[kind], fact) for kind, fact in rows.items()]
 
 
 PARTS = [
-    Part("etcd", "etcdVersion", "etcd-io/etcd"),
-    Part("cni-plugins", "cniPluginsVersion", "containernetworking/plugins"),
-    Part("containerd", "containerdVersion", "containerd/containerd", minors=Minors.AFTER_SILENCE),
-    Part("runc", "runcVersion", "opencontainers/runc", minors=Minors.AFTER_SILENCE),
-    Part("flannel", "flannelVersion", "flannel-io/flannel", minors=Minors.ALWAYS),  # its SECURITY.md
-    Part("flannel-cni-plugin", "flannelPluginVersion", "flannel-io/cni-plugin", minors=Minors.AFTER_SILENCE),
-    Part("kube-router", "kubeRouterVersion", "cloudnativelabs/kube-router", minors=Minors.AFTER_SILENCE),
-    Part("crictl", "crictlVersion", "kubernetes-sigs/cri-tools"),
-    Part("aws-iam-authenticator", "iamAuthenticatorVersion", "kubernetes-sigs/aws-iam-authenticator",
-         minors=Minors.AFTER_SILENCE),
-    Part("ecr-credential-provider", "ecrCredentialProviderVersion"),
-    Part("kata", "kataVersion", "kata-containers/kata-containers"),
-    Part("kata-legacy", "legacyKataVersion"),
-    Part("gvisor", "gvisorVersion"),
-    Part("helm", "helmVersion", "helm/helm", minors=Minors.ALWAYS),
+    *binaries(),
     *addons(),
     Part("cilium", "ciliumChart", "https://helm.cilium.io", ("cilium",)),
     Part("calico", "calicoChart", "https://docs.tigera.io/calico/charts",
@@ -214,7 +228,7 @@ def files(part: Part, old: str, new: str) -> list[str]:
     """Returns the names in publications.txt for the value `new`; a binary's names derive from those for `old`."""
     if not part.home or part.charts:
         return [f"{part.home}/{chart}-{new}.tgz" for chart in part.charts] or [new]
-    place = "https://get.helm.sh/helm-" if part.name == "helm" else f"https://github.com/{part.home}/releases/download/"
+    place = part.place
     ends = re.findall(rf"^{re.escape(place)}(v?){re.escape(old)}([/-]\S+)", PUBLICATIONS.read_text(), re.MULTILINE)
     if not ends:
         raise ValueError(f"{PUBLICATIONS} has no file of it")

@@ -40,11 +40,10 @@ package enum Addons {
     of addon: Addon,
     _ context: AddonContext
   ) throws -> [String: JSONValue] {
-    switch addon.name {
-    case "coredns": CoreDNS.values(context, image: context.cluster.image(of: addon))
-    case "metrics-server": try MetricsServer.values(context)
-    case "local-path": LocalPath.values(context)
-    default: [:]
+    switch addon.kind {
+    case .coreDNS: CoreDNS.values(context, image: context.cluster.image(of: addon))
+    case .metricsServer: try MetricsServer.values(context)
+    case .localPath: LocalPath.values(context)
     }
   }
 

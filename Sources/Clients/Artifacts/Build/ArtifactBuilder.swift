@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Values
 
 /// Builds binaries on this machine, or unpacks them from Debian's packages.
@@ -37,15 +38,16 @@ struct ArtifactBuilder: Sendable {
     // Quick parts come first, so that a missing package is reported before a long build.
     let parts: [([ArtifactName], ([ArtifactName]) async throws -> [ArtifactName: StoredArtifact])] =
       [
-        (names.filter { $0.family == .etcd }, { try await etcd($0, request) }),
-        (names.filter { $0.family == .networkPlugins }, { try await networkPlugins($0, request) }),
+        (names.filter { $0.software == .etcd }, { try await etcd($0, request) }),
+        (names.filter { $0.software == .cniPlugins }, { try await networkPlugins($0, request) }),
         (names.filter { $0 == .busybox }, { _ in try await busybox(request) }),
         (names.filter { $0 == .pause }, { _ in try await pause(request) }),
         (
-          names.filter { $0.family == .kubernetes }, { try await kubernetes($0, request, prepared) }
+          names.filter { $0.software == .kubernetes },
+          { try await kubernetes($0, request, prepared) }
         ),
       ]
-    if names.contains(where: { $0.family == .etcd || $0.family == .networkPlugins }) {
+    if names.contains(where: { $0.software == .etcd || $0.software == .cniPlugins }) {
       await progress(.note(Self.libraryNote))
     }
     for (part, build) in parts where !part.isEmpty {
@@ -53,7 +55,7 @@ struct ArtifactBuilder: Sendable {
         result.stored.merge(try await build(part)) { first, _ in first }
       } catch let failure as Failure where failure.kind == .artifact {
         // If Kubernetes cannot be built, report only that: the other failures no longer matter.
-        if part.contains(where: { $0.family == .kubernetes }) { result.reasons = [] }
+        if part.contains(where: { $0.software == .kubernetes }) { result.reasons = [] }
         result.reasons.append(failure.description)
       }
     }

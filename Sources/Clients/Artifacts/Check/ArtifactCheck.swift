@@ -75,7 +75,7 @@ package struct ArtifactCheck: Sendable {
     }
     for search in [request, request.fallback].compactMap(\.self) {
       let local = store.ready(search, opened.filter { !$0.isSite })
-      for name in open(search.needed) where !sources.areDefault || name.family != .image {
+      for name in open(search.needed) where !sources.areDefault || !name.isImage {
         if let file = local[name] { findings[name] = [SourceResponse(.found, at: file.path)] }
       }
       let variants: [(ArtifactRequest, [ArtifactName])] = [
@@ -98,7 +98,7 @@ package struct ArtifactCheck: Sendable {
         SourceResponse.decisive(findings[name] ?? [])
         ?? SourceResponse(.missing, at: nowhere, "none of these sources has it")
       // A missing image archive is not a problem: nodes pull the image instead.
-      if name.family == .image, !finding.exists { continue }
+      if name.isImage, !finding.exists { continue }
       if let index = groups.firstIndex(where: { $0.finding == finding }) {
         groups[index].names.append(name)
       } else {

@@ -14,20 +14,18 @@ extension DownloadSite {
     let versions =
       catalog.minors.map { KubernetesVersion($0.major, $0.minor, 0) }
       + [catalog.proven, catalog.newest]
+    var needed: [ArtifactName] = ArtifactName.hostBinaries.filter { !$0.isImage }
+    needed += [.kubectl, .kubeadm]
+    // The other projects publish all their files in one download.
+    for software in Software.allCases where !needed.contains(where: { $0.software == software }) {
+      let upstream: Upstream = software.upstream
+      guard upstream.onlyArchitecture ?? architecture == architecture else { continue }
+      needed += upstream.files.prefix(1).map(ArtifactName.init(rawValue:))
+    }
     var seen: Set<String> = []
     return versions.flatMap { version -> [Release] in
-      var request = ArtifactRequest(
-        version: version,
-        architecture: architecture,
-        needed: ArtifactName.hostBinaries.filter { $0.family != .image }
-          + [
-            .kubectl, .kubeadm, .flanneld, .flannelPlugin, .iamAuthenticator, .kata, .gvisor,
-            .containerd, .runc, .kubeRouter, .crictl,
-          ]
-      )
-      if !request.cloudProviderVersion.isEmpty { request.needed.append(.ecrCredentialProvider) }
+      let request = ArtifactRequest(version: version, architecture: architecture, needed: needed)
       let previous: [Release] = request.previous.flatMap { releases(of: $0.needed, $0) }
-      if architecture == .amd64 { request.needed.append(.legacyKata) }
       return releases(of: request.needed, request) + previous.filter { $0.pin != nil }
     }.filter { seen.insert($0.url).inserted }
       + OperatorMachine.System.allCases.map {

@@ -80,7 +80,7 @@ extension ArtifactStore {
     -> Bool
   {
     let name = ArtifactName(rawValue: file)
-    guard name.family == .image else {
+    guard name.isImage else {
       return Software(ofFile: String(file.dropLast(".tar".count))) == .kubernetes
     }
     let request = ArtifactRequest(version: release, architecture: .amd64, needed: [name])

@@ -38,7 +38,7 @@ extension ArtifactDownloader {
   private func remoteSize(of release: DownloadSite.Release, _ request: ArtifactRequest)
     async throws -> Int?
   {
-    guard request.needs == .digests, let name = release.names.first, name.family != .image else {
+    guard request.needs == .digests, let name = release.names.first, !name.isImage else {
       return nil
     }
     return try await download.size(of: release.url)

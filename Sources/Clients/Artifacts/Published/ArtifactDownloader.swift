@@ -61,7 +61,7 @@ struct ArtifactDownloader: Sendable {
     // incomplete.
     let kubelet = site.kubeletURL(of: request.version, architecture: request.architecture)
     if source == .published, !unreachable.contains(kubelet.urlHost),
-      names.contains(where: { $0.family == .kubernetes && result.stored[$0] == nil }),
+      names.contains(where: { $0.software == .kubernetes && result.stored[$0] == nil }),
       try await download.probe(kubelet) == .absent
     {
       result.lacksRelease = true

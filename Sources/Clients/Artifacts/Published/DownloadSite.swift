@@ -21,9 +21,6 @@ struct DownloadSite: Sendable {
   private static let kubernetes = "https://dl.k8s.io"
   private static let github = "https://github.com"
   private static let githubAPI = "https://api.github.com"
-  private static let binaries = "https://artifacts.k8s.io"
-  private static let helm = "https://get.helm.sh"
-  private static let google = "https://storage.googleapis.com"
 
   /// The URL of a mirror; nil for the projects' own sites.
   private let base: String?
@@ -61,103 +58,62 @@ struct DownloadSite: Sendable {
   }
 
   private func release(of name: ArtifactName, _ request: ArtifactRequest) -> Release? {
-    let architecture = request.architecture.rawValue
-    let version = request.version(of: name)
-    let project: String = name.software?.project ?? ""
-
-    /// `list` is a file of checksums in the same directory; without one, the file has its own
-    /// checksum file.
-    func file(
-      _ site: String,
-      _ directory: String,
-      _ file: String,
-      list: String? = nil,
-      member: String? = nil
-    ) -> Release {
-      let place = "\(base ?? site)/\(directory)"
-      return Release(
-        url: "\(place)/\(file)",
-        checksums: [(.sha256, "\(place)/\(list ?? "\(file).sha256")")],
-        pin: name.software.flatMap {
-          request.pins.pin(of: $0, on: architecture, url: "\(site)/\(directory)/\(file)")
-        },
-        members: member.map { [name: $0] } ?? [:],
-        names: [name]
-      )
-    }
-    func asset(_ name: String, list: String? = nil, member: String? = nil) -> Release {
-      file(Self.github, "\(project)/releases/download/\(version)", name, list: list, member: member)
-    }
-
-    switch name.family {
-    case .kubernetes:
-      var release = file(Self.kubernetes, "\(version)/bin/linux/\(architecture)", name.rawValue)
-      release.checksums = Self.checksums(of: release.url, at: request.version.minor)
-      return release
-    case .etcd:
-      let stem = "etcd-\(version)-linux-\(architecture)"
-      let member = "\(stem)/\(name.rawValue)"
-      return asset("\(stem).tar.gz", list: "SHA256SUMS", member: member)
-    case .networkPlugins:
-      // Up to 0.7, the file name does not include the system.
-      let isOld = KubernetesVersion(version).map { $0.minor < Minor(0, 8) } ?? false
-      return asset(
-        "cni-plugins-\(isOld ? "" : "linux-")\(architecture)-\(version).tgz",
-        member: "./\(name.rawValue)"
-      )
-    case .containerd:
-      // The dynamically linked archive needs glibc 2.35, which RHEL 9 lacks.
-      let archive = "containerd-static-\(version.dropFirst())-linux-\(architecture).tar.gz"
-      let member = "bin/\(name.rawValue)"
-      return asset(archive, list: "\(archive).sha256sum", member: member)
-    case .runc:
-      return asset("runc.\(architecture)", list: "runc.sha256sum")
-    case .flannel:
-      return asset("flanneld-\(architecture)")
-    case .flannelPlugin:
-      // The file name has the release without its suffix.
-      return asset(
-        "cni-plugin-flannel-linux-\(architecture)-\(version.prefix { $0 != "-" }).tgz",
-        member: "flannel-\(architecture)"
-      )
-    case .kubeRouter:
-      let machine = request.architecture == .arm ? "armv7" : architecture
-      return asset(
-        "kube-router_\(version.dropFirst())_linux_\(machine).tar.gz",
-        list: "checksums.txt",
-        member: name.rawValue
-      )
-    case .crictl:
-      return asset("crictl-\(version)-linux-\(architecture).tar.gz", member: name.rawValue)
-    case .authenticator:
-      return asset(
-        "aws-iam-authenticator_\(request.authenticatorVersion)_linux_\(architecture)",
-        list: "authenticator_\(request.authenticatorVersion)_checksums.txt"
-      )
-    case .cloudProvider:
-      return file(
-        Self.binaries,
-        "binaries/cloud-provider-aws/\(version)/linux/\(architecture)",
-        "ecr-credential-provider-linux-\(architecture)"
-      )
-    case .kata:
-      guard !version.isEmpty else { return nil }
-      let compression = name == .legacyKata ? "xz" : "zst"
-      return asset("kata-static-\(version)-\(architecture).tar.\(compression)")
-    case .gvisor:
-      let machine = ["amd64": "x86_64", "arm64": "aarch64"][architecture] ?? architecture
-      var release = file(
-        Self.google,
-        "gvisor/releases/release/\(version)/\(machine)",
-        name.rawValue
-      )
-      release.checksums = [(.sha512, "\(release.url).sha512")]
-      return release
-    case .image:
+    let architecture: String = request.architecture.rawValue
+    guard let software = name.software else {
       // Only mirrors have image archives.
-      return base.map { file($0, "images/\(architecture)/\(version.fileNameSafe)", name.rawValue) }
-    case .supplied: return nil
+      guard name.isImage, let base else { return nil }
+      let url =
+        "\(base)/images/\(architecture)/\(request.version(of: name).fileNameSafe)/\(name.rawValue)"
+      return Release(url: url, checksums: [(.sha256, "\(url).sha256")], names: [name])
     }
+    let version: String = request.release(software)
+    guard !version.isEmpty else { return nil }
+    return release(
+      of: name,
+      in: software,
+      version: version,
+      platform: architecture,
+      arch: software.upstream.architectureNames[request.architecture] ?? architecture,
+      pins: request.pins
+    )
+  }
+
+  /// `platform` is the name in `artifacts.digests` for what the project calls `arch`.
+  private func release(
+    of name: ArtifactName,
+    in software: Software,
+    version: String,
+    platform: String,
+    arch: String,
+    pins: Pins
+  ) -> Release {
+    func fill(_ pattern: String) -> String {
+      Upstream.fill(pattern, version: version, arch: arch, file: name.rawValue)
+    }
+    let upstream: Upstream = software.upstream
+    let published: String = fill(upstream.url(at: version))
+    let url: String = located(published)
+    let checksums: [(algorithm: Checksum.Algorithm, url: String)] =
+      switch upstream.checksums {
+      case .sha256File: [(.sha256, "\(url).sha256")]
+      case .sha512File: [(.sha512, "\(url).sha512")]
+      case .list(let list): [(.sha256, Upstream.url(of: fill(list), beside: url))]
+      case .ofKubernetes:
+        Self.checksums(of: url, at: (KubernetesVersion(version) ?? .unspecified).minor)
+      }
+    let members: [ArtifactName: String] =
+      switch upstream.packing {
+      case .tarball(let member): [name: fill(member)]
+      case .binary, .archiveForHosts: [:]
+      }
+    let pin: Pin? = pins.pin(of: software, on: platform, url: published)
+    return Release(url: url, checksums: checksums, pin: pin, members: members, names: [name])
+  }
+
+  /// Returns where this site has the file at a publisher's `url`.
+  private func located(_ url: String) -> String {
+    guard let base else { return url }
+    return "\(base)/\(url.split(separator: "/", maxSplits: 2).last ?? "")"
   }
 
   /// Returns the checksum files of a file of Kubernetes.
@@ -181,17 +137,14 @@ struct DownloadSite: Sendable {
   }
 
   /// Returns the Helm archive for an operator's machine.
-  ///
-  /// Source: helm/helm, scripts/get-helm-4.
   func helm(for machine: OperatorMachine, pins: Pins = Pins()) -> Release {
-    let file = "helm-\(HelmBinary.version(pins))-\(machine).tar.gz"
-    let url = "\(base ?? Self.helm)/\(file)"
-    return Release(
-      url: url,
-      checksums: [(.sha256, "\(url).sha256")],
-      pin: pins.pin(of: .helm, on: machine.description, url: "\(Self.helm)/\(file)"),
-      members: [.helm: "\(machine)/helm"],
-      names: [.helm]
+    release(
+      of: .helm,
+      in: .helm,
+      version: pins.version(of: .helm, at: Catalog.standard.newest.minor),
+      platform: machine.description,
+      arch: machine.description,
+      pins: pins
     )
   }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Values
 
 /// The user's own binaries and images, which are used in place; only their records are cached.
@@ -51,7 +52,7 @@ extension ArtifactCache {
     _ request: ArtifactRequest,
     in source: ArtifactSource
   ) -> String? {
-    guard name.family == .kubernetes else { return nil }
+    guard name.software == .kubernetes else { return nil }
     let records = request.files(providing: name).compactMap {
       described($0, request, source, records: true)
     }
@@ -118,7 +119,7 @@ extension ArtifactCache {
   ) -> (path: String, status: FileStatus, architecture: Architecture)? {
     for path in candidates(name, request, source) ?? [] {
       guard let status = FileStatus(of: path) else { continue }
-      if name.family == .image, ArchivedNames.lack(request.version(of: name), at: path) { continue }
+      if name.isImage, ArchivedNames.lack(request.version(of: name), at: path) { continue }
       if name.isArchive { return (path, status, request.architecture) }
       if let found = try? request.check(path, as: name) { return (path, status, found) }
     }
@@ -134,7 +135,7 @@ extension ArtifactCache {
   ) -> Record? {
     guard let file = file(name, request, source) else { return nil }
     let cached = cachedPath(name, request, source)
-    let hasRelease = name.family == .kubernetes || name == .etcd
+    let hasRelease = name.software == .kubernetes || name == .etcd
     if let record = record(at: cached), record.artifact.path == file.path,
       record.status == file.status, (record.releases ?? record.etcdReleases) != nil || !hasRelease
     {

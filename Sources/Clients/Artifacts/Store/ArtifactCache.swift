@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Essentials
 import Platform
 import Values
@@ -169,24 +170,9 @@ struct ArtifactCache: Sendable {
     _ source: ArtifactSource
   ) -> String {
     let version = request.version(of: name)
-    let release =
-      switch name.family {
-      case .kubernetes: version
-      case .etcd: "etcd-\(version)"
-      case .networkPlugins: "cni-plugins-\(version)"
-      case .containerd: "containerd-\(version)"
-      case .runc: "runc-\(version)"
-      case .flannel: "flannel-\(version)"
-      case .flannelPlugin: "flannel-cni-plugin-\(version)"
-      case .kubeRouter: "kube-router-\(version)"
-      case .crictl: "crictl-\(version)"
-      case .image: version.fileNameSafe
-      case .authenticator: "aws-iam-authenticator-\(version)"
-      case .cloudProvider: "cloud-provider-aws-\(version)"
-      case .kata: "kata-\(version)"
-      case .gvisor: "gvisor-\(version)"
-      case .supplied: version
-      }
+    let release: String =
+      name.software.map { ($0.upstream.cachePrefix ?? "\($0.rawValue)-") + version }
+      ?? version.fileNameSafe
     return
       "\(directory)/\(release)/\(request.architecture.rawValue)/\(source.directoryName)/\(name.rawValue)"
   }

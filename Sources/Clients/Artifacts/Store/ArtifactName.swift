@@ -62,7 +62,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   ]
 
   /// Whether the artifact is an archive, not a binary.
-  var isArchive: Bool { [.image, .kata, .gvisor].contains(family) }
+  var isArchive: Bool { isImage || software?.upstream.packing == .archiveForHosts }
 
   /// Whether the binary must be linked statically, because hosts do not have its libraries.
   var mustBeStatic: Bool { self == .kubewright }
@@ -71,59 +71,17 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   ///
   /// Without image archives, nodes pull the images. Without etcd's tools, only snapshots and
   /// restores are unavailable.
-  var isOptional: Bool { family == .image || self == .etcdctl || self == .etcdutl }
+  var isOptional: Bool { isImage || self == .etcdctl || self == .etcdutl }
 
   /// Whether a file in a user's directory takes precedence over a download, regardless of the order
   /// of sources.
-  var prefersDirectories: Bool {
-    [.flannel, .flannelPlugin, .kubeRouter, .crictl, .kata, .gvisor, .containerd, .runc].contains(
-      family
-    )
-  }
-
-  /// Artifacts that are released together, under one version.
-  enum Family: Sendable {
-    case kubernetes
-    case etcd
-    case networkPlugins
-    case containerd
-    case runc
-    /// flannel-io/flannel.
-    case flannel
-    /// flannel-io/cni-plugin.
-    case flannelPlugin
-    case kubeRouter
-    case crictl
-    case image
-    /// kubernetes-sigs/aws-iam-authenticator.
-    case authenticator
-    /// kubernetes/cloud-provider-aws.
-    case cloudProvider
-    case kata
-    case gvisor
-    /// Only the user can supply it, in a directory.
-    case supplied
-  }
+  var prefersDirectories: Bool { software?.upstream.prefersDirectories ?? false }
 
   /// The upstream project; nil for images and for artifacts that only the user can supply.
   var software: Software? { Software(ofFile: rawValue) }
 
-  var family: Family {
-    switch software {
-    case .kubernetes: .kubernetes
-    case .etcd: .etcd
-    case .cniPlugins: .networkPlugins
-    case .containerd: .containerd
-    case .runc: .runc
-    case .flannel: .flannel
-    case .flannelPlugin: .flannelPlugin
-    case .kubeRouter: .kubeRouter
-    case .crictl: .crictl
-    case .iamAuthenticator: .authenticator
-    case .ecrCredentialProvider: .cloudProvider
-    case .kata, .legacyKata: .kata
-    case .gvisor: .gvisor
-    case .helm, nil: self == .pause || self == .busybox ? .image : .supplied
-    }
-  }
+  var isImage: Bool { self == .pause || self == .busybox }
+
+  /// Whether only the user can supply it, in a directory.
+  var isSupplied: Bool { software == nil && !isImage }
 }

@@ -13,10 +13,6 @@ package struct ArtifactRequest: Sendable, Equatable {
   package var cniVersion: String
   /// The name under which runtimes look for the pause image: `k8s.gcr.io/pause:3.2`.
   package var pauseReference: String
-  /// `0.7.6`.
-  package var authenticatorVersion: String
-  /// `1.31.7`; empty if the minor needs none.
-  package var cloudProviderVersion: String
   package var needed: [ArtifactName]
   package var needs = Requirement.files
   package var pins = Pins()
@@ -39,8 +35,6 @@ package struct ArtifactRequest: Sendable, Equatable {
     etcdVersion: String,
     cniVersion: String,
     pauseReference: String,
-    authenticatorVersion: String = "",
-    cloudProviderVersion: String = "",
     needed: [ArtifactName] = ArtifactName.hostBinaries
   ) {
     self.version = version
@@ -48,8 +42,6 @@ package struct ArtifactRequest: Sendable, Equatable {
     self.etcdVersion = etcdVersion
     self.cniVersion = cniVersion
     self.pauseReference = pauseReference
-    self.authenticatorVersion = authenticatorVersion
-    self.cloudProviderVersion = cloudProviderVersion
     self.needed = needed
   }
 
@@ -70,8 +62,6 @@ package struct ArtifactRequest: Sendable, Equatable {
       etcdVersion: etcd.map { "\($0.minor).\($0.patch)" } ?? release(.etcd),
       cniVersion: release(.cniPlugins),
       pauseReference: Catalog.standard.fact(.pauseImage, at: version.minor),
-      authenticatorVersion: release(.iamAuthenticator),
-      cloudProviderVersion: release(.ecrCredentialProvider),
       needed: needed
     )
     self.pins = pins
@@ -88,7 +78,7 @@ package struct ArtifactRequest: Sendable, Equatable {
   var previous: [Self] {
     var requests: [Self] = []
     for software in self.software where defaulted.contains(software) {
-      guard let fact = software.fact else { continue }
+      guard let fact = software.upstream.fact else { continue }
       for release in Catalog.standard.previousValues(fact, at: version.minor) {
         var older: Pins = pins
         older.versions[software.rawValue] = release
@@ -102,29 +92,21 @@ package struct ArtifactRequest: Sendable, Equatable {
     return requests
   }
 
-  private func release(_ software: Software) -> String {
-    pins.version(of: software, at: version.minor)
+  /// Returns the requested release without a leading v; empty if the minor has none.
+  func release(_ software: Software) -> String {
+    switch software {
+    case .kubernetes: String(version.description.trimmingPrefix("v"))
+    case .etcd: String(etcdVersion.trimmingRelease())
+    case .cniPlugins: String(cniVersion.trimmingRelease())
+    default: pins.version(of: software, at: version.minor)
+    }
   }
 
   /// Returns the requested version of `name`, as its own project writes it.
   func version(of name: ArtifactName) -> String {
-    switch name.family {
-    case .kubernetes: version.description
-    case .etcd: "v" + etcdVersion.trimmingRelease()
-    case .networkPlugins: "v" + cniVersion.trimmingRelease()
-    case .containerd: "v" + release(.containerd)
-    case .runc: "v" + release(.runc)
-    case .flannel: "v" + release(.flannel)
-    case .flannelPlugin: "v" + release(.flannelPlugin)
-    case .kubeRouter: "v" + release(.kubeRouter)
-    case .crictl: "v" + release(.crictl)
-    case .image: name == .pause ? pauseReference : BusyboxImage.reference
-    case .authenticator: "v" + authenticatorVersion
-    case .cloudProvider: "v" + cloudProviderVersion
-    case .kata: release(name == .legacyKata ? .legacyKata : .kata)
-    case .gvisor: release(.gvisor)
-    case .supplied: "supplied"
-    }
+    if let software = name.software { return software.upstream.tagPrefix + release(software) }
+    guard name.isImage else { return "supplied" }
+    return name == .pause ? pauseReference : BusyboxImage.reference
   }
 }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 import Values
 
 /// A place where binaries and images come from.
@@ -57,9 +58,9 @@ package enum ArtifactSource: Sendable, Equatable {
   func offers(_ name: ArtifactName) -> Bool {
     switch self {
     // The projects publish images in registries, not as archives.
-    case .published: name.family != .image && name.family != .supplied
-    case .mirror: name.family != .supplied
-    case .build: [.kubernetes, .etcd, .networkPlugins, .image].contains(name.family)
+    case .published: name.software != nil
+    case .mirror: !name.isSupplied
+    case .build: name.isImage || [.kubernetes, .etcd, .cniPlugins].contains(name.software)
     case .directory, .bundle: true
     case .own: name == .kubewright
     }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Catalog
 package import Essentials
 import Values
 
@@ -67,7 +68,7 @@ package struct ArtifactStore: Sendable {
       return try await ensure(request, cached: all, asked: all, progress: progress)
     }
     var binaries = request
-    binaries.needed.removeAll { $0.family == .image }
+    binaries.needed.removeAll { $0.isImage }
     let canBuild =
       request.version.minor == ArtifactSource.debianRelease.minor
       || artifactCache.find(.kubelet, request, from: .build) != nil
@@ -105,7 +106,7 @@ package struct ArtifactStore: Sendable {
     // If a mirror had no images the first time, later runs do not ask it again.
     let isPatient = !found.isEmpty && !asked.contains(.build)
     let isComplete = absent.allSatisfy { name in
-      isPatient && name.family == .image
+      isPatient && name.isImage
         && !cached.contains { artifactCache.hasNew(name, request, in: $0) }
     }
     func complete() async throws -> [ArtifactName: StoredArtifact] {
@@ -167,9 +168,9 @@ package struct ArtifactStore: Sendable {
       defer { try? LocalFile.remove(maker.unpackedSource) }
       // A hyperkube binary from an earlier build is no substitute for the separate binaries.
       var result = SourceResult(stored: ready(request, [.build]).filter { $0.key == $0.value.name })
-      if tree != nil { result.stored = result.stored.filter { $0.key.family != .kubernetes } }
+      if tree != nil { result.stored = result.stored.filter { $0.key.software != .kubernetes } }
       let names: [ArtifactName] = missing(request, result.stored, [.build])
-      let compiled: [ArtifactName] = names.filter { $0.family == .kubernetes }
+      let compiled: [ArtifactName] = names.filter { $0.software == .kubernetes }
       var prepared: KubernetesBuild?
       if !compiled.isEmpty { prepared = try await maker.prepare(compiled, request) }
       result.merge(try await maker.build(names, request, prepared: prepared))

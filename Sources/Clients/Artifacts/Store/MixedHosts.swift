@@ -42,7 +42,7 @@ extension ArtifactRequest {
   /// 32-bit switch has.
   func needsStatic(_ name: ArtifactName) -> Bool {
     guard let mixedHosts, mixedHosts.search == .preferred else { return false }
-    return [.etcd, .networkPlugins].contains(name.family) && !mixedHosts.dynamic.contains(name)
+    return [.etcd, .cniPlugins].contains(name.software) && !mixedHosts.dynamic.contains(name)
   }
 
   /// The request for the binaries that have a second choice; nil if none has.

@@ -28,8 +28,8 @@ struct SourceResult: Sendable {
   func failure(_ request: ArtifactRequest) -> Failure? {
     let missing = request.needed.filter { stored[$0] == nil && !$0.isOptional }
     guard !missing.isEmpty else { return nil }
-    let lacksKubernetes = missing.contains { $0.family == .kubernetes }
-    let supplied = missing.filter { $0.family == .supplied }.map {
+    let lacksKubernetes = missing.contains { $0.software == .kubernetes }
+    let supplied = missing.filter { $0.isSupplied }.map {
       "\(request.architecture.rawValue)/\($0.rawValue)"
     }
     let remedy =
@@ -76,7 +76,7 @@ struct SourceResult: Sendable {
   /// Returns notes on the features that a cluster lacks because optional artifacts are missing.
   func notes(_ request: ArtifactRequest) -> [String] {
     let missing = request.needed.filter { stored[$0] == nil }
-    let images = missing.filter { $0.family == .image }.map(\.rawValue)
+    let images = missing.filter { $0.isImage }.map(\.rawValue)
     var notes: [String] = []
     if !images.isEmpty, !reasons.isEmpty {
       notes.append(

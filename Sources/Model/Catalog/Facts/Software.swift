@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Values
+import Values
 
 /// A project whose binaries Kubewright downloads, by its name in the spec.
 package enum Software: String, Sendable, CaseIterable {
@@ -22,131 +22,206 @@ package enum Software: String, Sendable, CaseIterable {
 
   /// Returns the project that publishes a binary or an archive for hosts.
   package init?(ofFile name: String) {
-    guard let found = Self.allCases.first(where: { $0.files.contains(name) }) else { return nil }
+    guard let found = Self.byFile[name] else { return nil }
     self = found
   }
 
-  private var files: [String] {
-    switch self {
-    case .kubernetes:
-      [
-        "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy",
-        "kubectl", "kubeadm", "hyperkube",
-      ]
-    case .etcd: ["etcd", "etcdctl", "etcdutl"]
-    case .cniPlugins: ["bridge", "host-local", "loopback", "portmap"]
-    case .containerd: ["containerd", "containerd-shim-runc-v2", "ctr"]
-    case .flannel: ["flanneld"]
-    case .flannelPlugin: ["flannel"]
-    case .runc, .kubeRouter, .crictl, .iamAuthenticator, .ecrCredentialProvider: [rawValue]
-    case .kata: ["kata-static.tar.zst"]
-    case .legacyKata: ["kata-static.tar.xz"]
-    case .gvisor: ["gvisor.tar.zstd"]
-    case .helm: []
+  private static let byFile: [String: Self] = Dictionary(
+    uniqueKeysWithValues: allCases.flatMap { software in
+      software.upstream.files.map { ($0, software) }
     }
-  }
-
-  /// The fact that holds its default release; nil for Kubernetes, which has no default.
-  package var fact: FactKey? {
-    switch self {
-    case .kubernetes: nil
-    case .etcd: .etcdVersion
-    case .cniPlugins: .cniPluginsVersion
-    case .containerd: .containerdVersion
-    case .runc: .runcVersion
-    case .flannel: .flannelVersion
-    case .flannelPlugin: .flannelPluginVersion
-    case .kubeRouter: .kubeRouterVersion
-    case .crictl: .crictlVersion
-    case .iamAuthenticator: .iamAuthenticatorVersion
-    case .ecrCredentialProvider: .ecrCredentialProviderVersion
-    case .kata: .kataVersion
-    case .legacyKata: .legacyKataVersion
-    case .gvisor: .gvisorVersion
-    case .helm: .helmVersion
-    }
-  }
-
-  /// Its repository at GitHub; nil if the tags there do not match the downloadable releases.
-  package var project: String? {
-    switch self {
-    case .kubernetes, .ecrCredentialProvider, .gvisor: nil
-    case .etcd: "etcd-io/etcd"
-    case .cniPlugins: "containernetworking/plugins"
-    case .containerd: "containerd/containerd"
-    case .runc: "opencontainers/runc"
-    case .flannel: "flannel-io/flannel"
-    case .flannelPlugin: "flannel-io/cni-plugin"
-    case .kubeRouter: "cloudnativelabs/kube-router"
-    case .crictl: "kubernetes-sigs/cri-tools"
-    case .iamAuthenticator: "kubernetes-sigs/aws-iam-authenticator"
-    case .kata, .legacyKata: "kata-containers/kata-containers"
-    case .helm: "helm/helm"
-    }
-  }
+  )
 
   /// Whether its release is set outside of `artifacts.versions`.
   package var hasOwnKey: Bool { self == .kubernetes || self == .etcd }
 
   /// The key of the spec that sets its release.
   package var key: String { hasOwnKey ? "\(rawValue).version" : "artifacts.versions.\(rawValue)" }
-}
 
-/// The versions and digests with which a spec overrides the catalog.
-package struct Pins: Sendable, Equatable {
-  /// The versions by software name, without a leading v.
-  package var versions: [String: String]
-  /// `sha256:HEX` or `source`, by `NAME` or `NAME/PLATFORM`.
-  package var digests: [String: String]
-
-  /// The keyword that selects the digest from the source's checksum file.
-  package static let trustsSource: String = "source"
-
-  package init(versions: [String: String] = [:], digests: [String: String] = [:]) {
-    self.versions = versions
-    self.digests = digests
-  }
-
-  /// Returns the release for a minor of Kubernetes; empty if there is none.
-  package func version(of software: Software, at minor: Minor) -> String {
-    if let chosen = versions[software.rawValue] { return chosen }
-    return software.fact.map { Catalog.standard.fact($0, at: minor) } ?? ""
-  }
-
-  /// Returns the digest that the file at the publisher's `url` must have; nil if the source's
-  /// checksum applies.
-  package func pin(of software: Software, on platform: String, url: String) -> Pin? {
-    let exact: String = "\(software.rawValue)/\(platform)"
-    for key in [exact, software.rawValue] {
-      guard let text = digests[key] else { continue }
-      if text == Self.trustsSource { return nil }
-      return Digest(hex: String(text.dropFirst("sha256:".count)))
-        .map { Pin(digest: $0, key: key, isChosen: true) }
+  /// The table of downloads, which scripts/bump.py also reads.
+  ///
+  /// Mirrors, bundles and caches have their files under these URLs and names, so those must not
+  /// change. `publications.txt` has the evidence for the URL of each release.
+  package var upstream: Upstream {
+    switch self {
+    case .kubernetes:
+      // Source: kubespray, roles/kubespray_defaults/vars/main/checksums.yml.
+      Upstream(
+        fact: nil,
+        updates: .byHand,
+        files: [
+          "kube-apiserver", "kube-controller-manager", "kube-scheduler", "kubelet", "kube-proxy",
+          "kubectl", "kubeadm", "hyperkube",
+        ],
+        url: "https://dl.k8s.io/v{version}/bin/linux/{arch}/{file}",
+        checksums: .ofKubernetes,
+        cachePrefix: "",
+        prefersDirectories: false
+      )
+    case .etcd:
+      // Source: kubernetes-sigs/etcdadm, etcd-manager/WORKSPACE.
+      Upstream(
+        fact: .etcdVersion,
+        project: "etcd-io/etcd",
+        updates: .patches,
+        files: ["etcd", "etcdctl", "etcdutl"],
+        url:
+          "https://github.com/etcd-io/etcd/releases/download/v{version}/etcd-v{version}-linux-{arch}.tar.gz",
+        packing: .tarball(member: "etcd-v{version}-linux-{arch}/{file}"),
+        checksums: .list("SHA256SUMS"),
+        prefersDirectories: false
+      )
+    case .cniPlugins:
+      // Source: containernetworking/plugins, scripts/release.sh.
+      Upstream(
+        fact: .cniPluginsVersion,
+        project: "containernetworking/plugins",
+        updates: .patches,
+        files: ["bridge", "host-local", "loopback", "portmap"],
+        url:
+          "https://github.com/containernetworking/plugins/releases/download/v{version}/cni-plugins-linux-{arch}-v{version}.tgz",
+        olderName: (before: Minor(0, 8), name: "cni-plugins-{arch}-v{version}.tgz"),
+        packing: .tarball(member: "./{file}"),
+        prefersDirectories: false
+      )
+    case .containerd:
+      // Source: containerd/containerd, Makefile. The dynamically linked archive needs glibc 2.35,
+      // which RHEL 9 lacks.
+      Upstream(
+        fact: .containerdVersion,
+        project: "containerd/containerd",
+        updates: .minorsAfterSilence,
+        files: ["containerd", "containerd-shim-runc-v2", "ctr"],
+        url:
+          "https://github.com/containerd/containerd/releases/download/v{version}/containerd-static-{version}-linux-{arch}.tar.gz",
+        packing: .tarball(member: "bin/{file}"),
+        checksums: .list("containerd-static-{version}-linux-{arch}.tar.gz.sha256sum")
+      )
+    case .runc:
+      // Source: opencontainers/runc, its releases.
+      Upstream(
+        fact: .runcVersion,
+        project: "opencontainers/runc",
+        updates: .minorsAfterSilence,
+        files: ["runc"],
+        url: "https://github.com/opencontainers/runc/releases/download/v{version}/runc.{arch}",
+        checksums: .list("runc.sha256sum")
+      )
+    case .flannel:
+      // Source: flannel-io/flannel, its releases and SECURITY.md.
+      Upstream(
+        fact: .flannelVersion,
+        project: "flannel-io/flannel",
+        updates: .minors,
+        files: ["flanneld"],
+        url: "https://github.com/flannel-io/flannel/releases/download/v{version}/flanneld-{arch}"
+      )
+    case .flannelPlugin:
+      // Source: flannel-io/cni-plugin, scripts/package.sh and scripts/version.sh.
+      Upstream(
+        fact: .flannelPluginVersion,
+        project: "flannel-io/cni-plugin",
+        updates: .minorsAfterSilence,
+        files: ["flannel"],
+        url:
+          "https://github.com/flannel-io/cni-plugin/releases/download/v{version}/cni-plugin-flannel-linux-{arch}-v{numbers}.tgz",
+        packing: .tarball(member: "flannel-{arch}")
+      )
+    case .kubeRouter:
+      // Source: cloudnativelabs/kube-router, .goreleaser.yml.
+      Upstream(
+        fact: .kubeRouterVersion,
+        project: "cloudnativelabs/kube-router",
+        updates: .minorsAfterSilence,
+        files: ["kube-router"],
+        url:
+          "https://github.com/cloudnativelabs/kube-router/releases/download/v{version}/kube-router_{version}_linux_{arch}.tar.gz",
+        architectureNames: [.arm: "armv7"],
+        packing: .tarball(member: "{file}"),
+        checksums: .list("checksums.txt")
+      )
+    case .crictl:
+      // Source: kubespray, crictl_checksums.
+      Upstream(
+        fact: .crictlVersion,
+        project: "kubernetes-sigs/cri-tools",
+        updates: .patches,
+        files: ["crictl"],
+        url:
+          "https://github.com/kubernetes-sigs/cri-tools/releases/download/v{version}/crictl-v{version}-linux-{arch}.tar.gz",
+        packing: .tarball(member: "{file}")
+      )
+    case .iamAuthenticator:
+      // Source: kubernetes-sigs/aws-iam-authenticator, .goreleaser.yaml.
+      Upstream(
+        fact: .iamAuthenticatorVersion,
+        project: "kubernetes-sigs/aws-iam-authenticator",
+        updates: .minorsAfterSilence,
+        files: ["aws-iam-authenticator"],
+        url:
+          "https://github.com/kubernetes-sigs/aws-iam-authenticator/releases/download/v{version}/aws-iam-authenticator_{version}_linux_{arch}",
+        checksums: .list("authenticator_{version}_checksums.txt"),
+        prefersDirectories: false
+      )
+    case .ecrCredentialProvider:
+      // Source: kubernetes/k8s.io, artifacts/manifests/k8s-staging-provider-aws.
+      Upstream(
+        fact: .ecrCredentialProviderVersion,
+        updates: .byHand,
+        files: ["ecr-credential-provider"],
+        url:
+          "https://artifacts.k8s.io/binaries/cloud-provider-aws/v{version}/linux/{arch}/{file}-linux-{arch}",
+        cachePrefix: "cloud-provider-aws-",
+        prefersDirectories: false
+      )
+    case .kata:
+      // Source: kata-containers/kata-containers, its releases.
+      Upstream(
+        fact: .kataVersion,
+        project: "kata-containers/kata-containers",
+        tagPrefix: "",
+        updates: .patches,
+        files: ["kata-static.tar.zst"],
+        url:
+          "https://github.com/kata-containers/kata-containers/releases/download/{version}/kata-static-{version}-{arch}.tar.zst",
+        packing: .archiveForHosts
+      )
+    case .legacyKata:
+      // Source: kubespray v2.29.0, roles/kubespray_defaults/vars/main/checksums.yml.
+      Upstream(
+        fact: .legacyKataVersion,
+        project: "kata-containers/kata-containers",
+        tagPrefix: "",
+        updates: .byHand,
+        files: ["kata-static.tar.xz"],
+        url:
+          "https://github.com/kata-containers/kata-containers/releases/download/{version}/kata-static-{version}-{arch}.tar.xz",
+        onlyArchitecture: .amd64,
+        packing: .archiveForHosts,
+        cachePrefix: "kata-"
+      )
+    case .gvisor:
+      // Source: google/gvisor, g3doc/user_guide/install.md.
+      Upstream(
+        fact: .gvisorVersion,
+        tagPrefix: "",
+        updates: .byHand,
+        files: ["gvisor.tar.zstd"],
+        url: "https://storage.googleapis.com/gvisor/releases/release/{version}/{arch}/{file}",
+        architectureNames: [.amd64: "x86_64", .arm64: "aarch64"],
+        packing: .archiveForHosts,
+        checksums: .sha512File
+      )
+    case .helm:
+      // Source: helm/helm, scripts/get-helm-4. `{arch}` is the operator's machine: `darwin-arm64`.
+      Upstream(
+        fact: .helmVersion,
+        project: "helm/helm",
+        updates: .minors,
+        files: [],
+        url: "https://get.helm.sh/helm-v{version}-{arch}.tar.gz",
+        packing: .tarball(member: "{arch}/helm")
+      )
     }
-    guard let known = Catalog.standard.publication(of: url)?.digest else { return nil }
-    return Pin(digest: known, key: exact, isChosen: false)
-  }
-}
-
-/// The digest that a download must have, regardless of the checksum that its source publishes.
-package struct Pin: Sendable, Equatable {
-  package let digest: Digest
-  /// The key in `artifacts.digests` that sets or would override the digest.
-  let key: String
-  /// Whether the digest comes from the spec rather than the catalog.
-  package let isChosen: Bool
-
-  /// Returns the error for a `file` with the digest `found`.
-  package func mismatch(of file: String, found: String, repair: String = "use another source")
-    -> Failure
-  {
-    let origin: String = isChosen ? "its digest in the spec" : "the digest that Kubewright pins"
-    return Failure(
-      .artifact,
-      "\(file) does not match \(origin)",
-      why: "expected: \(digest)\nfound:    \(found)",
-      remedy: "\(repair); or, if you trust this file, set \(key) in spec.artifacts.digests to its "
-        + "digest (and name its release in the spec), or to `\(Pins.trustsSource)`"
-    )
   }
 }

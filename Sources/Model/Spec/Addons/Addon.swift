@@ -4,8 +4,14 @@ package import Catalog
 
 /// An application that Kubewright installs into a cluster from a manifest in this directory.
 package struct Addon: Sendable {
-  /// The name in `addons.images` and in the output of `kubewright versions`.
-  package let name: String
+  /// The add-ons, by their names in `addons.images` and in the output of `kubewright versions`.
+  package enum Kind: String, Sendable, CaseIterable {
+    case coreDNS = "coredns"
+    case metricsServer = "metrics-server"
+    case localPath = "local-path"
+  }
+
+  package let kind: Kind
   /// The default image for each Kubernetes minor.
   package let image: FactKey
   /// The YAML that `AddonTemplate` renders.
@@ -14,24 +20,26 @@ package struct Addon: Sendable {
   package let workload: String
   package let isEnabled: @Sendable (ClusterSpec) -> Bool
 
+  package var name: String { kind.rawValue }
+
   /// The table of add-ons; scripts/bump.py also reads the names and images here.
   package static let all: [Addon] = [
     Addon(
-      name: "coredns",
+      kind: .coreDNS,
       image: .coreDNSImage,
       manifest: PackageResources.coredns_yaml,
       workload: "kube-system/deployments/coredns",
       isEnabled: { $0.addons.dns.type != DNSType.none }
     ),
     Addon(
-      name: "metrics-server",
+      kind: .metricsServer,
       image: .metricsServerImage,
       manifest: PackageResources.metrics_server_yaml,
       workload: "kube-system/deployments/metrics-server",
       isEnabled: { $0.addons.metrics == .metricsServer }
     ),
     Addon(
-      name: "local-path",
+      kind: .localPath,
       image: .localPathProvisionerImage,
       manifest: PackageResources.local_path_yaml,
       workload: "local-path-storage/deployments/local-path-provisioner",

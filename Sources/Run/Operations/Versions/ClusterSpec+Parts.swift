@@ -12,7 +12,7 @@ extension ClusterSpec {
     let binaries: [VersionedPart] = software.map { part(of: $0) }
     // EKS provides its own CoreDNS.
     let enabled: [Addon] = Addon.all.filter {
-      $0.isEnabled(self) && !(isEKS && $0.name == "coredns")
+      $0.isEnabled(self) && !(isEKS && $0.kind == .coreDNS)
     }
     return binaries + enabled.map { part(of: $0) } + presets.compactMap { part(ofPreset: $0) }
   }
@@ -23,12 +23,11 @@ extension ClusterSpec {
     var part = VersionedPart(
       name: software.rawValue,
       version: software.hasOwnKey ? "v\(release)" : release,
-      known: software.fact.map { catalog.values($0) } ?? [],
+      known: software.upstream.fact.map { catalog.values($0) } ?? [],
       line: "\(software.key): VERSION"
     )
-    if let project = software.project {
-      let isKata: Bool = software == .kata || software == .legacyKata
-      part.list = Self.tags(of: project, like: isKata ? release : "v\(release)")
+    if let project = software.upstream.project {
+      part.list = Self.tags(of: project, like: software.upstream.tagPrefix + release)
     } else if software == .kubernetes {
       let firsts: [String] = catalog.minors.map { "\($0).0" }
       part.known = firsts + [catalog.proven.description, catalog.newest.description]
