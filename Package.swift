@@ -243,7 +243,7 @@ let package = Package(
       name: "Commands",
       dependencies: [
         "Essentials", "Values", "Spec", "Catalog", "Facts", "PKI", "Components", "Planner",
-        "Artifacts",
+        "Artifacts", "Resources",
         "ClusterAPI", "AWS", "Transport", "Engine", "Verify", "Operations", "Lab", "Report",
         "Revision", "Platform", "Conversion", "SupportBundle", "Findings", argumentParser, system,
       ]
@@ -469,7 +469,7 @@ let package = Package(
       dependencies: [
         "Essentials", "Values", "Platform", "Spec", "Facts", "Verify", "Operations", "Commands",
         "TestSupport",
-        "TestTraits",
+        "TestTraits", "Resources",
         "Transport", "Engine", "Planner", "kubewright", argumentParser, subprocess,
       ]
     ),

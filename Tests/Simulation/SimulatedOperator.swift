@@ -313,7 +313,7 @@ struct SimulatedOperator {
     case .dryRun(let tried): try await restore(tried, session).dryRun { _ in }
     case .recover:
       _ = try await RecoverOperation(session, timeout: Self.timeout).run {
-        await world.agree(toText: $0.text)
+        await world.agree(toText: $0.lines.text)
         return true
       }
     case .undoRestore: try await UndoOperation(session, timeout: Self.timeout).run { _ in }
@@ -343,7 +343,7 @@ struct SimulatedOperator {
 
   private func rotate(_ rotation: Rotation, _ session: ClusterSession) async throws {
     let result = try await RotationOperation(session, rotation, timeout: Self.timeout).run { plan in
-      await world.agree(toText: plan.text())
+      await world.agree(toText: plan.lines().text)
       if let pending = plan.pending { await world.agree(to: pending) }
       return true
     } agreesToMore: { [world] in

@@ -11,6 +11,8 @@ struct ObjectRedactor {
   private let redactor: Redactor
   /// The lines that plans may show; nil unless either version may contain decrypted values.
   private let publicLines: NonSecretLines?
+  /// Whether `apply` has hidden a previous value because it could contain a password.
+  private(set) var hasHiddenOldValues: Bool = false
 
   private static let secretFields = ["data", "stringData"]
 
@@ -24,7 +26,7 @@ struct ObjectRedactor {
     }
   }
 
-  func apply(to pair: Pair) -> Pair { mask(pair, wanted: object.content, at: []) }
+  mutating func apply(to pair: Pair) -> Pair { mask(pair, wanted: object.content, at: []) }
 
   /// Redacts secrets in an error message, because API servers quote the values that they reject.
   func redacting(message: String) -> String {
@@ -48,7 +50,7 @@ struct ObjectRedactor {
   }
 
   /// `wanted` is the same part of the object as the spec has it.
-  private func mask(_ pair: Pair, wanted: JSONValue?, at path: [String]) -> Pair {
+  private mutating func mask(_ pair: Pair, wanted: JSONValue?, at path: [String]) -> Pair {
     switch pair {
     case (nil, nil): pair
     case (.object?, .object?), (.object?, nil), (nil, .object?): members(pair, wanted, path)
@@ -62,7 +64,7 @@ struct ObjectRedactor {
     }
   }
 
-  private func members(_ pair: Pair, _ wanted: JSONValue?, _ path: [String]) -> Pair {
+  private mutating func members(_ pair: Pair, _ wanted: JSONValue?, _ path: [String]) -> Pair {
     var old = pair.old?.object ?? [:]
     var new = pair.new?.object ?? [:]
     let whole = pair.new ?? pair.old ?? .null
@@ -80,7 +82,7 @@ struct ObjectRedactor {
   }
 
   /// Pairs each item with an equal item, an item of the same name, or else an unmatched item.
-  private func items(_ pair: Pair, _ wanted: JSONValue?, _ path: [String]) -> Pair {
+  private mutating func items(_ pair: Pair, _ wanted: JSONValue?, _ path: [String]) -> Pair {
     let before = pair.old?.array ?? []
     let after = pair.new?.array ?? []
     let own = wanted?.array ?? []
@@ -112,7 +114,7 @@ struct ObjectRedactor {
     return (pair.old.map { _ in .array(old) }, pair.new.map { _ in .array(new) })
   }
 
-  private func scalar(_ pair: Pair, _ path: [String]) -> Pair {
+  private mutating func scalar(_ pair: Pair, _ path: [String]) -> Pair {
     let isChanged = pair.old != nil && pair.old != pair.new
     if let label = label(of: pair, path) {
       func hide(_ value: JSONValue, _ text: String) -> JSONValue {
@@ -126,12 +128,17 @@ struct ObjectRedactor {
     return redacted(withoutDecrypted(pair, path), path, isChanged: isChanged)
   }
 
-  private func withoutDecrypted(_ pair: Pair, _ path: [String]) -> Pair {
+  private mutating func hideOldValue() -> String {
+    hasHiddenOldValues = true
+    return "(hidden)"
+  }
+
+  private mutating func withoutDecrypted(_ pair: Pair, _ path: [String]) -> Pair {
     guard let publicLines else { return pair }
     let before = Set((pair.old?.scalarText ?? "").split(separator: "\n"))
     let after = Set((pair.new?.scalarText ?? "").split(separator: "\n"))
     let old = pair.old.map { value in
-      publicLines.hiding(value, at: path) { after.contains($0) ? "(encrypted)" : "(hidden)" }
+      publicLines.hiding(value, at: path) { after.contains($0) ? "(encrypted)" : hideOldValue() }
     }
     let new = pair.new.map { value in
       publicLines.hiding(value, at: path) {
@@ -141,7 +148,7 @@ struct ObjectRedactor {
     return (old, new)
   }
 
-  private func redacted(_ pair: Pair, _ path: [String], isChanged: Bool) -> Pair {
+  private mutating func redacted(_ pair: Pair, _ path: [String], isChanged: Bool) -> Pair {
     var old = pair.old?.scalarText.map(redactor.redact)
     var new = pair.new?.scalarText.map(redactor.redact)
     if isChanged, let shown = new, old == shown, shown.contains(Redactor.mark) {
@@ -150,7 +157,7 @@ struct ObjectRedactor {
       // The previous text may have a previous password, which is no longer known.
       let known = Set((new ?? "").split(separator: "\n") + [""])
       old = old?.split(separator: "\n", omittingEmptySubsequences: false)
-        .map { known.contains($0) ? $0 : "(hidden)" }.joined(separator: "\n")
+        .map { known.contains($0) ? String($0) : hideOldValue() }.joined(separator: "\n")
     }
     func result(_ value: JSONValue?, _ text: String?) -> JSONValue? {
       text == value?.scalarText ? value : text.map { .string($0) }

@@ -62,13 +62,14 @@ package enum ObjectText {
 
   /// Returns an object before and after a change as YAML, without secrets.
   package static func shown(_ object: APIObject, from old: JSONValue?, to new: JSONValue) -> (
-    old: String?, new: String
+    old: String?, new: String, hidesOldValues: Bool
   ) {
     func plain(_ content: JSONValue) -> JSONValue {
       withoutSetLabel(essence(of: hiding(object.generated, in: content)))
     }
-    let pair = ObjectRedactor(object, replacing: old).apply(to: (old.map(plain), plain(new)))
-    return (pair.old.map(yaml), yaml(pair.new ?? .null))
+    var redactor = ObjectRedactor(object, replacing: old)
+    let pair = redactor.apply(to: (old.map(plain), plain(new)))
+    return (pair.old.map(yaml), yaml(pair.new ?? .null), redactor.hasHiddenOldValues)
   }
 
   /// Returns the object as YAML with sorted keys.

@@ -122,12 +122,13 @@ extension ObjectChange {
   }
 
   /// The diff between two objects as YAML, without secrets.
-  static func diff(of object: APIObject, from old: JSONValue?, to new: JSONValue) -> String? {
-    let (old, new) = ObjectText.shown(object, from: old, to: new)
-    return UnifiedDiff.text(
+  static func diff(of object: APIObject, from old: JSONValue?, to new: JSONValue) -> UnifiedDiff? {
+    let (old, new, isRedacted) = ObjectText.shown(object, from: old, to: new)
+    return UnifiedDiff(
       old: old.map { Array($0.utf8) },
       new: Array(new.utf8),
-      path: object.title
+      path: object.title,
+      isRedacted: isRedacted
     )
   }
 

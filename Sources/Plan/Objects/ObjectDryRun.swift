@@ -222,7 +222,7 @@ package struct ObjectDryRun: Sendable {
       // A suspended Job starts through an update.
       change.runsOrReplaces =
         run != nil && WorkloadView(present).isSuspended && !WorkloadView(after).isSuspended
-      change.diff = ObjectChange.diff(of: rendered ?? object, from: present, to: after)
+      change.comparison = ObjectChange.diff(of: rendered ?? object, from: present, to: after)
       change.summary =
         if ApplySet.isParent(object) {
           "Kubewright's list of its objects"

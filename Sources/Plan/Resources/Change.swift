@@ -49,7 +49,7 @@ package struct Change: Sendable, Equatable, Encodable {
   package var isRebuild: Bool = false
 
   /// A unified diff of the contents, if they are text without secrets.
-  package var diff: String? { contents?.diff }
+  package var diff: String? { contents?.comparison?.text }
 
   package init(
     id: ResourceID,
@@ -114,7 +114,7 @@ package struct StaleState: Sendable, Equatable {
 package struct ContentChange: Sendable, Equatable, Encodable {
   /// nil for a new file.
   ///
-  /// It may have secrets: only `diff` is safe to show.
+  /// It may have secrets: only `comparison` is safe to show.
   package let old: [UInt8]?
   package let new: [UInt8]
   var path: String
@@ -128,13 +128,13 @@ package struct ContentChange: Sendable, Equatable, Encodable {
     self.path = path
   }
 
-  var diff: String? {
+  package var comparison: UnifiedDiff? {
     let shown = showsOld ? old : old.map { PreviousText.hiding($0, besides: new) }
-    return UnifiedDiff.text(old: shown, new: new, path: path)
+    return UnifiedDiff(old: shown, new: new, path: path, isRedacted: shown != old)
   }
 
   package func encode(to encoder: any Encoder) throws {
     var container = encoder.singleValueContainer()
-    try container.encode(diff)
+    try container.encode(comparison)
   }
 }

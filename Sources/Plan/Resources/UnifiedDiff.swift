@@ -3,7 +3,20 @@
 import Values
 
 /// Compares texts like `diff -u`; the output is safe to print.
-package enum UnifiedDiff {
+package struct UnifiedDiff: Sendable, Equatable, Encodable {
+  package let lines: [DiffLine]
+
+  package init(lines: [DiffLine]) { self.lines = lines }
+
+  package var text: String { lines.map { $0.text + "\n" }.joined() }
+
+  package func encode(to encoder: any Encoder) throws {
+    var container = encoder.singleValueContainer()
+    try container.encode(text)
+  }
+}
+
+extension UnifiedDiff {
   /// The number of unchanged lines around a difference.
   private static let context = 3
   /// The limit on old lines times new lines, above which the diff shows the whole changed region as
@@ -19,31 +32,40 @@ package enum UnifiedDiff {
     case gone(String)
     case new(String)
 
-    var text: String {
+    var shown: DiffLine {
       switch self {
-      case .same(noNewline), .gone(noNewline), .new(noNewline): noNewline
-      case .same(let line): " " + line
-      case .gone(let line): "-" + line
-      case .new(let line): "+" + line
+      case .same(noNewline), .gone(noNewline), .new(noNewline): .note(noNewline)
+      case .same(let line): .kept(TerminalText.escape(line))
+      case .gone(let line): .removed(TerminalText.escape(line))
+      case .new(let line): .added(TerminalText.escape(line))
       }
     }
 
     /// Whether the line counts toward the line counts in hunk headers.
-    var isCounted: Bool { text != noNewline }
+    var isCounted: Bool { shown != .note(noNewline) }
 
     var isSame: Bool { if case .same = self { true } else { false } }
     var isOld: Bool { if case .new = self { false } else { true } }
     var isNew: Bool { if case .gone = self { false } else { true } }
   }
 
-  /// Returns the difference between two files: empty if they are equal, nil if one is not text.
+  /// Compares two files; the diff is empty if they are equal, and nil if one is not text.
   ///
-  /// For a new file, `old` is nil.
-  package static func text(old: [UInt8]?, new: [UInt8], path: String) -> String? {
-    guard old != new else { return "" }
+  /// For a new file, `old` is nil. `isRedacted` says that it has placeholders for hidden values.
+  package init?(old: [UInt8]?, new: [UInt8], path: String, isRedacted: Bool = false) {
+    guard let lines = Self.compare(old, new, path: path, isRedacted: isRedacted) else { return nil }
+    self.lines = lines
+  }
+
+  private static func compare(_ old: [UInt8]?, _ new: [UInt8], path: String, isRedacted: Bool)
+    -> [DiffLine]?
+  {
+    guard old != new else { return [] }
     guard let before = lines(of: old ?? []), let after = lines(of: new) else { return nil }
     let name = TerminalText.escape(path)
-    var output = ["--- \(old == nil ? "/dev/null" : name)", "+++ \(name)"]
+    var output: [DiffLine] = [
+      .oldName(old == nil ? "/dev/null" : name, isRedacted: isRedacted), .newName(name),
+    ]
     if before.isEmpty {
       output += created(after)
     } else {
@@ -52,9 +74,9 @@ package enum UnifiedDiff {
     }
     if output.count > lineLimit {
       let more = output.count - lineLimit
-      output = output.prefix(lineLimit) + ["… \(more) more lines"]
+      output = output.prefix(lineLimit) + [.note("… \(more) more lines")]
     }
-    return output.map { TerminalText.escape($0) }.joined(separator: "\n") + "\n"
+    return output
   }
 
   private static func lines(of bytes: [UInt8]) -> [String]? {
@@ -72,11 +94,11 @@ package enum UnifiedDiff {
   }
 
   /// Returns the hunk of a new file, without a comparison.
-  private static func created(_ lines: [String]) -> [String] {
+  private static func created(_ lines: [String]) -> [DiffLine] {
     guard !lines.isEmpty else { return [] }
     let count = lines.count { $0 != noNewline }
     let span = count == 1 ? "1" : "1,\(count)"
-    return ["@@ -0,0 +\(span) @@"] + lines.map { $0 == noNewline ? $0 : "+" + $0 }
+    return [.note("@@ -0,0 +\(span) @@")] + lines.map { Line.new($0).shown }
   }
 
   private static func script(from old: [String], to new: [String]) -> [Line] {
@@ -141,7 +163,7 @@ package enum UnifiedDiff {
     return hunks
   }
 
-  private static func render(_ hunk: Range<Int>, of script: [Line]) -> [String] {
+  private static func render(_ hunk: Range<Int>, of script: [Line]) -> [DiffLine] {
     let before = script[..<hunk.lowerBound]
     let inside = script[hunk]
     func span(_ counts: (Line) -> Bool) -> String {
@@ -149,6 +171,6 @@ package enum UnifiedDiff {
       let start = before.count { counts($0) && $0.isCounted } + (count == 0 ? 0 : 1)
       return count == 1 ? "\(start)" : "\(start),\(count)"
     }
-    return ["@@ -\(span(\.isOld)) +\(span(\.isNew)) @@"] + inside.map(\.text)
+    return [.note("@@ -\(span(\.isOld)) +\(span(\.isNew)) @@")] + inside.map(\.shown)
   }
 }

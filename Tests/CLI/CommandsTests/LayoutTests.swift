@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Planner
+import Resources
 import Testing
 
 @testable import Commands
@@ -31,22 +33,36 @@ import Testing
     #expect(LineWrapper.message(text, columns: nil) == text)
   }
 
-  static let plans: [(String, String)] = [
-    ("        -a line of a diff stays whole", "        -a line of a diff stays whole"),
-    ("    a: drain, change, wait,\n      end", "    a: drain,\n      change, wait,\n      end"),
-    ("    a: drain, stop, wait,\n      end", "    a: drain, stop,\n      wait, end"),
-    ("    a: drain,\n      end", "    a: drain,\n      end"),
+  static let plans: [(PlanLine, String)] = [
+    (.diff(.removed("a line of a diff stays whole")), "        -a line of a diff stays whole"),
+    (
+      .steps(["drain", "change", "wait", "end"], hosts: ["a"]),
+      "    a: drain,\n      change, wait,\n      end"
+    ),
+    (
+      .steps(["drain", "stop", "wait", "end"], hosts: ["a"]), "    a: drain, stop,\n      wait, end"
+    ),
+    (.steps(["drain", "end"], hosts: ["a"]), "    a: drain, end"),
+    // Two lines of a log are not one list of steps.
+    (.prose("a: it cannot start,\n      b"), "  a: it cannot\n    start,\n      b"),
   ]
 
   @Test(arguments: plans)
-  func `plans break outside of diffs`(text: String, broken: String) {
-    #expect(LineWrapper.plan(text, columns: 20).joined(separator: "\n") == broken)
-    #expect(LineWrapper.plan(text, columns: nil).joined(separator: "\n") == text)
+  func `plans break outside of diffs`(line: PlanLine, broken: String) {
+    #expect(LineWrapper.plan([line], columns: 20) == broken + "\n")
+    #expect(LineWrapper.plan([line], columns: nil) == line.text + "\n")
+  }
+
+  @Test func `a long list of steps is broken only once`() {
+    let line: PlanLine = .steps(Array(repeating: "restart", count: 12), hosts: [])
+    #expect(LineWrapper.plan([line], columns: 100) == line.text + "\n")
+    let rows: [String] = LineWrapper.lines(of: LineWrapper.plan([line], columns: 60))
+    #expect(rows.map(\.count) == [57, 58, 0])
   }
 
   @Test func `a flag after a break is not painted as a removal`() {
-    let text: String = PlanColors.paint("warning: pass --all", columns: 15)
-    #expect(text == "\u{1B}[33mwarning: pass\n  --all\u{1B}[0m")
+    let text: String = PlanColors.paint([.warning("pass --all")], columns: 15)
+    #expect(text == "\u{1B}[33mwarning: pass\n  --all\u{1B}[0m\n")
   }
 
   static let tables: [(Int?, String)] = [

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ArgumentParser
+import Planner
+import Resources
 import TestSupport
 import Testing
 
@@ -31,11 +33,9 @@ import Testing
 
   @Test(arguments: [nil, 80])
   func `a diff stays as it is`(columns: Int?) {
-    let diff: String = "        +run `kubewright up`"
-    let lines: [String] = SpecHint.$file.withValue("a") {
-      LineWrapper.plan("run `kubewright up`\n\(diff)", columns: columns)
-    }
-    #expect(lines == ["run `kubewright up -f a`", diff])
+    let plan: [PlanLine] = [.heading("run `kubewright up`"), .diff(.added("run `kubewright up`"))]
+    let text: String = SpecHint.$file.withValue("a") { LineWrapper.plan(plan, columns: columns) }
+    #expect(text == "run `kubewright up -f a`\n        +run `kubewright up`\n")
   }
 
   @Test(arguments: [

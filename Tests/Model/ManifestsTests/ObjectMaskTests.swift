@@ -46,8 +46,15 @@ struct ObjectMaskTests {
   func aPasswordThatHasLeftTheValuesIsHidden(now: String) throws {
     let object = APIObject(try Self.value(now, ""), reason: "").owned(by: "shop", in: "shop")
     let previous = try Self.value("data: {script: login PW}", "swordfish")
-    let shown = try #require(ObjectText.shown(object, from: previous, to: object.content).old)
-    #expect(shown.contains("script: (hidden)"))
+    let shown = ObjectText.shown(object, from: previous, to: object.content)
+    #expect(shown.old?.contains("script: (hidden)") == true && shown.hidesOldValues)
+  }
+
+  @Test func aUsersWordIsNoPlaceholder() throws {
+    let object = APIObject(try Self.value("data: {menu: shown}", ""), reason: "")
+    let previous = try Self.value("data: {menu: (hidden)}", "")
+    let shown = ObjectText.shown(object, from: previous, to: object.content)
+    #expect(shown.old?.contains("menu: (hidden)") == true && !shown.hidesOldValues)
   }
 
   @Test func fieldsOfOthersAreLeftOutAndOwnOnesAreShown() throws {

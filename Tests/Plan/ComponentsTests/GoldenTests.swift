@@ -61,7 +61,7 @@ import Values
     if "\(worker)" == "\(base)" { return try Self.compare(text(base), file) }
     let old = Array(try text(base).utf8)
     let new = Array(try text(worker).utf8)
-    let diff = try #require(UnifiedDiff.text(old: old, new: new, path: file))
+    let diff = try #require(UnifiedDiff(old: old, new: new, path: file)?.text)
     #expect(!diff.contains("\n…"), "the diff is truncated")
     try Self.compare(diff, "worker-\(worker).diff")
   }

@@ -44,7 +44,7 @@ import Values
 
   @Test func whatIsNewIsCountedAndWhatExistsIsListed() throws {
     #expect(
-      PlanOverview.render(try plan(workers: 2)) == """
+      PlanOverview.lines(try plan(workers: 2)).text == """
         Plan for test (v1.34.3)
 
         warning: a setting is lost
@@ -78,7 +78,7 @@ import Values
 
   @Test func moreHostsMakeItNoLonger() throws {
     let lengths = try [2, 1000].map {
-      PlanOverview.render(try plan(workers: $0)).count(where: \.isNewline)
+      PlanOverview.lines(try plan(workers: $0)).text.count(where: \.isNewline)
     }
     #expect(lengths[0] == lengths[1])
   }

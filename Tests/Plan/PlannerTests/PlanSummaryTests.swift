@@ -92,7 +92,7 @@ import Values
 
   @Test func theOverviewOfAWorkerListsUnrelatedChanges() throws {
     #expect(
-      PlanOverview.render(try plan(Self.join)).hasPrefix(
+      PlanOverview.lines(try plan(Self.join)).text.hasPrefix(
         """
         Plan for test (v1.34.3)
           c joins as a worker

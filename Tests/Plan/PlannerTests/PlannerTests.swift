@@ -356,12 +356,18 @@ import Values
 
   @Test func aPlanBeginsWithTheUsersChange() {
     var list: ObjectChange =
-      ObjectChange(action: .update, name: "list", summary: "", diff: "+kinds", reason: "")
+      ObjectChange(
+        action: .update,
+        name: "list",
+        summary: "",
+        diff: UnifiedDiff(lines: [.added("kinds")]),
+        reason: ""
+      )
     list.isBookkeeping = true
     let shop = ObjectChange(action: .create, name: "namespace/shop", summary: "new", reason: "")
     let plan: ClusterPlan = plan([], objects: [.objects: [list], .addons: [shop]])
     #expect(
-      PlanText.proposal(plan, isVerbose: false) == """
+      PlanText.proposal(plan, isVerbose: false).text == """
         Plan for test (v1.20.2)
 
         Stage 1: add-ons and manifests
@@ -372,7 +378,7 @@ import Values
 
         """
     )
-    #expect(PlanText.proposal(plan, isVerbose: true).contains("+kinds"))
+    #expect(PlanText.proposal(plan, isVerbose: true).text.contains("+kinds"))
     #expect(PlanText.render(plan, .everything).contains("+kinds"))
   }
 
@@ -403,7 +409,7 @@ import Values
             action: .update,
             name: "deployment/coredns",
             summary: "differs",
-            diff: "-replicas: 5\n+replicas: 2\n",
+            diff: UnifiedDiff(lines: [.removed("replicas: 5"), .added("replicas: 2")]),
             reason: ""
           ),
           ObjectChange(action: .create, name: "service/new", summary: "new", reason: ""),

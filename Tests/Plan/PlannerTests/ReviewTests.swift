@@ -119,7 +119,7 @@ struct ReviewTests {
     Addition.loss.add(to: &plan)
     let line = "- delete claim/data: with its owner\n"
     #expect(PlanText.render(plan, .brief).hasSuffix("\nCannot be undone\n  \(line)"))
-    #expect(PlanOverview.render(plan).hasSuffix(line))
+    #expect(PlanOverview.lines(plan).text.hasSuffix(line))
     #expect(PlanMarkdown.render(plan, .brief, reasons: false).hasSuffix("```diff\n\(line)```\n"))
     let json = JSONValue.parse(Array(try JSONEncoder().encode(plan)))
     #expect(json?["losses"]?[0]?["kind"] == "deletedVolume")
@@ -166,7 +166,7 @@ struct ReviewTests {
       action: .update,
       name: "a",
       summary: "",
-      diff: " - stays\n-- goes\n",
+      diff: UnifiedDiff(lines: [.kept("- stays"), .removed("- goes")]),
       reason: ""
     )
     var plan = Self.plan([:])
@@ -189,12 +189,36 @@ struct ReviewTests {
 
   @Test func theQuestionShowsTheDiffsOfThePlan() {
     let plan: ClusterPlan = Self.plan(["/a": "replicas: 2\n"])
-    #expect(PlanText.proposal(plan, isVerbose: false).contains("+replicas: 2"))
+    #expect(PlanText.proposal(plan, isVerbose: false).text.contains("+replicas: 2"))
   }
 
-  @Test(arguments: [("-a: (hidden)\n", true), ("-(2 hidden lines)\n", true), ("-a: 1\n", false)])
-  func hiddenValuesAreExplained(diff: String, isExplained: Bool) {
-    let object = ObjectChange(action: .update, name: "a", summary: "", diff: diff, reason: "")
+  @Test func aReasonIsNoRemovalInMarkdown() {
+    var plan = Self.plan([:])
+    let object = ObjectChange(action: .update, name: "a", summary: "", reason: "--flag needs it")
+    plan.stages = [PlannedStage(stage: .addons, objects: [object])]
+    let text: String = PlanMarkdown.render(plan, .changes, reasons: true)
+    #expect(text.contains("\n        --flag needs it\n"))
+  }
+
+  @Test func longListsOfStepsBreakAfterAComma() {
+    let line: PlanLine = .steps(["drain", "stop", "wait", "start", "end"], hosts: ["a", "b"])
+    #expect(
+      line.text(breakingStepsAt: 22) == "    a, b: drain, stop,\n      wait, start,\n      end"
+    )
+  }
+
+  /// The old text has the word of a placeholder also where nothing is hidden.
+  @Test(arguments: [true, false])
+  func hiddenValuesAreExplained(isExplained: Bool) {
+    let old: [UInt8] = Array("a: (hidden) menu\n".utf8)
+    let contents = ContentChange(old: old, new: [], path: "/a", showsOld: !isExplained)
+    let object = ObjectChange(
+      action: .update,
+      name: "a",
+      summary: "",
+      diff: contents.comparison,
+      reason: ""
+    )
     var plan = Self.plan([:])
     plan.stages = [PlannedStage(stage: .addons, objects: [object])]
     #expect(PlanText.render(plan, .changes).contains("could contain a password") == isExplained)

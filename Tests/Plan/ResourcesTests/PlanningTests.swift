@@ -258,7 +258,7 @@ struct PlanningTests {
     ]
   )
   func unifiedDiff(_ old: String, _ new: String, _ hunks: String) {
-    let text = UnifiedDiff.text(old: Array(old.utf8), new: Array(new.utf8), path: "/x")
+    let text = UnifiedDiff(old: Array(old.utf8), new: Array(new.utf8), path: "/x")?.text
     if old == "a" {
       #expect(text?.contains("No newline at end of file") == true)
     } else {
@@ -268,13 +268,13 @@ struct PlanningTests {
 
   @Test("what is no text has no difference to show, and equal texts have none")
   func noDiff() {
-    #expect(UnifiedDiff.text(old: [0], new: [1], path: "/x") == nil)
-    #expect(UnifiedDiff.text(old: [0xff], new: Array("a".utf8), path: "/x") == nil)
-    #expect(UnifiedDiff.text(old: [65], new: [65], path: "/x") == "")
-    #expect(UnifiedDiff.text(old: nil, new: [], path: "/x") == "--- /dev/null\n+++ /x\n")
+    #expect(UnifiedDiff(old: [0], new: [1], path: "/x")?.text == nil)
+    #expect(UnifiedDiff(old: [0xff], new: Array("a".utf8), path: "/x")?.text == nil)
+    #expect(UnifiedDiff(old: [65], new: [65], path: "/x")?.text == "")
+    #expect(UnifiedDiff(old: nil, new: [], path: "/x")?.text == "--- /dev/null\n+++ /x\n")
     let large = (0..<5000).map { "line \($0)\n" }.joined()
     let other = (0..<5000).map { "row \($0)\n" }.joined()
-    let text = UnifiedDiff.text(old: Array(large.utf8), new: Array(other.utf8), path: "/x")
+    let text = UnifiedDiff(old: Array(large.utf8), new: Array(other.utf8), path: "/x")?.text
     #expect(text?.contains("more lines") == true)
   }
 }

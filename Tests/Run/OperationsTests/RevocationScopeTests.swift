@@ -2,6 +2,7 @@
 
 import Engine
 import PKI
+import Planner
 import Spec
 import Testing
 import Values
@@ -37,13 +38,15 @@ import Values
       hosts: []
     )
     let plan: RotationPlan = RotationPlan(Self.revocation(of: .controlPlane), of: cluster)
-    let text: String = plan.text()
+    let text: String = plan.lines().text
     for words in ["delete all pods of", "7 times: update", "restart all Dep", "delete the node"] {
       #expect(text.contains(words))
     }
-    #expect(!text.contains("trust a new") && plan.text(isVerbose: true).contains("trust a new"))
+    #expect(
+      !text.contains("trust a new") && plan.lines(isVerbose: true).text.contains("trust a new")
+    )
     let expired = RotationPlan(.authority(.cluster), of: cluster, at: .none, expired: [.etcd])
-    #expect(expired.text().contains("these CAs have expired: etcd"))
+    #expect(expired.lines().text.contains("these CAs have expired: etcd"))
   }
 
   private static func revocation(

@@ -55,7 +55,10 @@ struct ExplainCommand: ConsoleCommand {
         on: name,
         facts: facts.read()
       )
-      await SpecHint.$file.withValue(nil) { await console.out(plan: lines.joined(separator: "\n")) }
+      let wrapped: [String] = lines.flatMap(LineWrapper.lines).map {
+        LineWrapper.hanging($0, columns: Terminal.outputColumns)
+      }
+      await console.out(wrapped.joined(separator: "\n"))
     }
   }
 }

@@ -118,9 +118,9 @@ struct PlanCommand: AsyncParsableCommand {
       case .json: await console.out(try jsonText(plan))
       case .markdown: await console.out(PlanMarkdown.render(plan, shown, reasons: why))
       case .text where PlanOverview.suits(plan) && !verbose && !why && host.isEmpty:
-        await console.show(plan: PlanOverview.render(plan), isResult: true)
+        await console.show(plan: PlanOverview.lines(plan), isResult: true)
       case .text:
-        await console.show(plan: PlanText.render(plan, shown, reasons: why), isResult: true)
+        await console.show(plan: PlanText.lines(plan, shown, reasons: why), isResult: true)
       }
       if let save {
         await console.say("saved the plan; `kubewright up --plan \(Shell.quote(save))` applies it")

@@ -59,9 +59,8 @@ struct RebootCommand: ConsoleCommand {
           await console.out("No host to reboot.")
           return !dryRun
         }
-        let lines: [String] =
-          ["Plan for \(plan.cluster)"] + plan.meaning.map { "  \($0)" } + [""] + steps
-        await console.show(plan: lines.joined(separator: "\n") + "\n", isResult: dryRun)
+        let title: [PlanLine] = .section("Plan for \(plan.cluster)", plan.meaning)
+        await console.show(plan: [PlanLine](sections: [title, steps]), isResult: dryRun)
         if !dryRun { try await console.require("Apply this plan?", yes) }
         return !dryRun
       }

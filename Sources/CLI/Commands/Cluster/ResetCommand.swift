@@ -105,7 +105,7 @@ struct ResetCommand: ConsoleCommand {
     for host in proposal.leaving {
       await console.say("\(host.host): " + host.removals.joined(separator: "\n  "))
     }
-    for line in PlanText.ending(proposal) { await console.say(line) }
+    for line in PlanText.ending(proposal) { await console.say(line.text) }
     guard !dryRun, !yes else { return !dryRun }
     let names = proposal.leaving.map(\.host)
     let hosts = cluster.hosts.filter { names.contains($0.name) }.map { host in

@@ -190,7 +190,7 @@ struct RestoreCommand: ConsoleCommand {
         if let warning = try session.keylessCopies() { await console.say(warning) }
         return try await outcome.report(.text, console, achieved: "has restored etcd's data")
       }
-      try await operation.dryRun { await console.out(plan: RestoreText.render($0)) }
+      try await operation.dryRun { await console.out(plan: RestoreText.lines($0)) }
       await console.say("this was a dry run: nothing was changed")
     }
   }
@@ -203,7 +203,7 @@ struct RestoreCommand: ConsoleCommand {
       from: .validFileOrSameHosts
     ) { session in
       try await UndoOperation(session, timeout: spec.healthLimit).run { steps in
-        for line in StepText.lines(steps) { await console.say(line) }
+        for line in StepText.lines(steps) { await console.say(line.text) }
         try await console.require("Roll \(session.cluster.name) back to its previous data?", yes)
       }
     }

@@ -185,7 +185,7 @@ extension ApplyOperation.Outcome {
       if output == .json {
         await console.out(try jsonText(plan))
       } else {
-        await console.out(plan: PlanText.render(plan, .brief))
+        await console.out(plan: PlanText.lines(plan, .brief))
       }
       if !checks.isEmpty { try await report.show(console, output == .json ? nil : .text) }
     case .applied(var plan, let checks, let left):

@@ -89,7 +89,7 @@ private struct RenewCommand: ConsoleCommand {
       guard !dryRun else {
         try session.requireAdmission(of: .renew)
         return await console.show(
-          plan: PlanText.render(try await session.stateReader.plan(for: .renew), .brief),
+          plan: PlanText.lines(try await session.stateReader.plan(for: .renew), .brief),
           isResult: true
         )
       }
@@ -101,7 +101,7 @@ private struct RenewCommand: ConsoleCommand {
           verifies: false,
           approval: Approval(allowsLosses: !options.losses.noDestroy) {
             // A timer's log needs no diffs of certificates.
-            await console.show(plan: PlanText.render($0, .brief))
+            await console.show(plan: PlanText.lines($0, .brief))
             return true
           }
         ).run()

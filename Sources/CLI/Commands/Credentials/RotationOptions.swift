@@ -40,7 +40,7 @@ struct RotationOptions: ParsableArguments {
     )
     if let passphrase { operation.newPassphrase = { try passphrase.new() } }
     let result: RotationOperation.Result? = try await operation.run { plan in
-      await console.show(plan: plan.text(isVerbose: detail.verbose), isResult: dryRun)
+      await console.show(plan: plan.lines(isVerbose: detail.verbose), isResult: dryRun)
       if losses.noDestroy { try plan.requireNoLosses() }
       guard !dryRun else { return false }
       if !console.asks(yes) { try plan.pending?.requireNoSideEffects() }
@@ -50,7 +50,7 @@ struct RotationOptions: ParsableArguments {
       try await console.agrees(to: $0, yes)
     }
     guard let result else { return }
-    let manualSteps: String = result.plan.manualSteps
+    let manualSteps: [PlanLine] = result.plan.manualSteps
     if !manualSteps.isEmpty { await console.out(plan: manualSteps) }
     for notice in result.plan.userDataNotice { await console.say(notice) }
     try await result.outcome.report(.text, console, achieved: "has replaced the credentials")

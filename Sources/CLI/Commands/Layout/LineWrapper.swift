@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Planner
+
 /// Word-wraps text.
 ///
 /// Text is not wrapped if the width is unknown (`columns` is nil). Messages and plans also get the
@@ -27,31 +29,21 @@ enum LineWrapper {
     }.joined(separator: "\n")
   }
 
-  /// Returns the lines of a plan, each wrapped to `columns`.
-  ///
-  /// Diff lines, which are indented by eight spaces, are never wrapped.
-  static func plan(_ text: String, columns: Int?) -> [String] {
-    let all: [String] = lines(of: text).map { indent(of: $0) < 8 ? SpecHint.completing($0) : $0 }
-    guard let columns else { return all }
-    // The planner has already wrapped long lists of steps at a greater width, so rejoin those lines
-    // before wrapping them.
-    var groups: [[String]] = []
-    for line in all {
-      if indent(of: line) == 6, let last = groups.last?.last, last.hasSuffix(","),
-        indent(of: last) < 8
-      {
-        groups[groups.count - 1].append(line)
-      } else {
-        groups.append([line])
-      }
+  /// Wraps a line of a plan; the result has an element for each line of the original text.
+  static func plan(_ line: PlanLine, columns: Int?) -> [String] {
+    func completed(_ text: String) -> [String] { lines(of: text).map(SpecHint.completing) }
+    switch line {
+    case .verbatim, .diff: return lines(of: line.text)
+    default:
+      let usual: [String] = completed(line.text)
+      guard let columns, usual.contains(where: { $0.count > columns }) else { return usual }
+      return completed(line.text(breakingStepsAt: .max)).map { hanging($0, columns: columns) }
     }
-    return groups.flatMap { (group: [String]) -> [String] in
-      guard indent(of: group[0]) < 8, group.contains(where: { $0.count > columns }) else {
-        return group
-      }
-      let rest: String = group.dropFirst().map { " \($0.dropFirst(6))" }.joined()
-      return [hanging(group[0] + rest, columns: columns)]
-    }
+  }
+
+  /// Returns the text of a plan, wrapped to `columns`.
+  static func plan(_ lines: [PlanLine], columns: Int?) -> String {
+    lines.flatMap { plan($0, columns: columns) }.map { $0 + "\n" }.joined()
   }
 
   /// Wraps one line, and indents continuation lines by `indent`, or else by two more than the

@@ -104,7 +104,7 @@ private struct RecoverCommand: ConsoleCommand {
         mayEndSharing: lostPassphrase
       )
       let result = try await operation.run { plan in
-        await console.out(plan: plan.text)
+        await console.out(plan: plan.lines)
         if !dryRun { try await console.require("Recover \(session.cluster.name)?", yes) }
         return !dryRun
       }

@@ -135,19 +135,19 @@ actor Console {
   }
 
   /// Writes a plan as a result, without colors.
-  func out(plan: String) {
-    out(LineWrapper.plan(plan, columns: Terminal.outputColumns).joined(separator: "\n"))
+  func out(plan: [PlanLine]) {
+    out(LineWrapper.plan(plan, columns: Terminal.outputColumns))
   }
 
-  /// Writes the text of a plan, in color on a terminal; `isResult`: to standard output.
-  func show(plan text: String, isResult: Bool = false) {
+  /// Writes a plan, in color on a terminal; `isResult`: to standard output.
+  func show(plan: [PlanLine], isResult: Bool = false) {
     finish()
     let descriptor = isResult ? STDOUT_FILENO : STDERR_FILENO
     let columns: Int? = Terminal.knownColumns(of: descriptor)
     guard hasColors(descriptor) else {
-      return write(LineWrapper.plan(text, columns: columns).joined(separator: "\n"), to: descriptor)
+      return write(LineWrapper.plan(plan, columns: columns), to: descriptor)
     }
-    control(PlanColors.paint(text, columns: columns), descriptor)
+    control(PlanColors.paint(plan, columns: columns), descriptor)
   }
 
   /// Shows a plan that the user is about to confirm: an overview of new hosts unless `isVerbose`.

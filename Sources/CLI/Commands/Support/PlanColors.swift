@@ -1,14 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Planner
+import Resources
 import Values
 
 /// Terraform's colors for a plan: green for additions, red for removals, yellow for the rest.
 enum PlanColors {
-  /// The ECMA-48 color code for each change symbol.
-  private static let codes: [Character: Int] = [
-    "+": 32, ">": 32, "-": 31, "~": 33, "!": 33, "^": 33,
-  ]
-
   /// Whether the user of a terminal wants colors.
   ///
   /// Source: no-color.org.
@@ -18,22 +15,36 @@ enum PlanColors {
 
   /// Returns the text of a plan with colors, and with no control characters other than the color
   /// codes.
-  static func paint(_ plan: String, columns: Int? = nil) -> String {
-    LineWrapper.plan(TerminalText.escape(plan, keepingLines: true), columns: columns)
-      .map { (line: String) -> String in
-        let indent = line.prefix { $0 == " " }
-        let text = line.dropFirst(indent.count)
-        if indent.isEmpty, !text.isEmpty {
-          return styled(text, text.hasPrefix("warning:") ? 33 : 1)
-        }
-        guard let code = text.first.flatMap({ codes[$0] }) else { return line }
-        return switch indent.count {
-        case 2, 4: indent + styled(text.prefix(1), code) + text.dropFirst()
-        // A line of a diff; unchanged lines have one more space.
-        case 8: indent + styled(text, code)
-        default: line
-        }
-      }.joined(separator: "\n")
+  static func paint(_ plan: [PlanLine], columns: Int? = nil) -> String {
+    plan.flatMap { (line: PlanLine) -> [String] in
+      let rows: [String] = LineWrapper.plan(line, columns: columns).map {
+        TerminalText.escape($0, keepingLines: true)
+      }
+      return rows.prefix(1).map { painted($0[...], as: line) } + rows.dropFirst()
+    }.map { $0 + "\n" }.joined()
+  }
+
+  /// Colors `row`, which is the start of `line`.
+  private static func painted(_ row: Substring, as line: PlanLine) -> String {
+    let margin: Substring = row.prefix(line.indent)
+    let rest: Substring = row.dropFirst(line.indent)
+    switch (line, line.action) {
+    case (.heading, _): return styled(row, 1)
+    case (.warning, _): return styled(row, 33)
+    case (.diff, let action?): return margin + styled(rest, code(of: action))
+    case (_, let action?):
+      return "\(margin)\(styled(rest.prefix(1), code(of: action)))\(rest.dropFirst())"
+    case (_, nil): return String(row)
+    }
+  }
+
+  /// The ECMA-48 color code.
+  private static func code(of action: Change.Action) -> Int {
+    switch action {
+    case .create, .start: 32
+    case .remove: 31
+    case .update, .restart, .reload: 33
+    }
   }
 
   /// Returns a result in green or red, with no control characters other than the color codes.

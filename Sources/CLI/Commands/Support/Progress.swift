@@ -60,7 +60,8 @@ actor Progress {
     case .follows(let plan):
       guard !plan.isEmpty else { return }
       await console.log("plan: \(PlanText.summary(plan))")
-      for line in StepText.lines(plan.steps) where isVerbose { await console.log(line) }
+      let rows: [String] = StepText.lines(plan.steps).flatMap { LineWrapper.lines(of: $0.text) }
+      for row in rows where isVerbose { await console.log(row) }
     case .stageBegan(let stage, let hosts, let steps):
       done = [:]
       self.steps = StepProgress(total: steps)

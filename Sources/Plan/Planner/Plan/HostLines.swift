@@ -8,7 +8,7 @@ struct HostLines {
   private struct Entry {
     var change: Change
     /// The content diff, if it is shown.
-    var diff: String?
+    var diff: UnifiedDiff?
     var hosts: [String]
     var isDifferent = false
   }
@@ -30,8 +30,8 @@ struct HostLines {
   private mutating func add(_ change: Change, on host: String) {
     var change = change
     if detail != .everything, let summary = change.releaseSummary { change.summary = summary }
-    let diff = detail.shows(change.action) ? change.diff : nil
-    let key = "\(change.action.rawValue) \(change.id) \(diff ?? "")"
+    let diff = detail.shows(change.action) ? change.contents?.comparison : nil
+    let key = "\(change.action.rawValue) \(change.id) \(diff?.text ?? "")"
     guard let index = indices[key] else {
       indices[key] = entries.count
       entries.append(Entry(change: change, diff: diff, hosts: [host]))
@@ -42,7 +42,7 @@ struct HostLines {
   }
 
   /// The lines, with changes that affect the same hosts grouped below the host names.
-  var text: [String] {
+  var lines: [PlanLine] {
     var groups: [(hosts: [String], entries: [Entry])] = []
     var indices: [[String]: Int] = [:]
     for entry in entries {
@@ -53,14 +53,17 @@ struct HostLines {
         groups.append((entry.hosts, [entry]))
       }
     }
-    return groups.flatMap { ["  " + Self.names($0.hosts)] + $0.entries.flatMap(lines) }
+    return groups.flatMap { group -> [PlanLine] in
+      [.prose(Self.names(group.hosts))] + group.entries.flatMap(lines(of:))
+    }
   }
 
-  private func lines(_ entry: Entry) -> [String] {
+  private func lines(of entry: Entry) -> [PlanLine] {
     let change = entry.change
     let summary = entry.isDifferent ? "different on each host" : change.summary
-    return PlanText.lines(
-      "\(change.action.symbol) \(change.id)  \(summary)",
+    return PlanText.change(
+      change.action,
+      "\(change.id)  \(summary)",
       reason: reasons ? change.reason : nil,
       diff: entry.diff
     )

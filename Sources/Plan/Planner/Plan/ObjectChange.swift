@@ -9,7 +9,7 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   package var name: String
   package var summary: String
   /// The diff, without secrets.
-  package var diff: String?
+  package var comparison: UnifiedDiff?
   package var reason: String
   /// For a change to a Node, the name of its host, if that host remains a node.
   package var host: String?
@@ -37,6 +37,8 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
   /// Whether the change only keeps Kubewright's list of its objects up to date.
   package var isBookkeeping: Bool = false
 
+  package var diff: String? { comparison?.text }
+
   /// When a change is made; a chart's changes run in the order of these cases.
   package enum Phase: Sendable, Comparable, CaseIterable {
     /// The installation or upgrade itself.
@@ -60,21 +62,22 @@ package struct ObjectChange: Sendable, Equatable, Encodable {
     case other(String)
   }
 
-  private enum CodingKeys: CodingKey {
-    case action, name, summary, diff, reason, host, unregisteredHost, note, chart
+  private enum CodingKeys: String, CodingKey {
+    case action, name, summary, reason, host, unregisteredHost, note, chart
+    case comparison = "diff"
   }
 
   package init(
     action: Change.Action,
     name: String,
     summary: String,
-    diff: String? = nil,
+    diff: UnifiedDiff? = nil,
     reason: String
   ) {
     self.action = action
     self.name = name
     self.summary = summary
-    self.diff = diff
+    self.comparison = diff
     self.reason = reason
   }
 }

@@ -35,19 +35,21 @@ package enum PlanOverview {
     return { workers.isEmpty || workers.contains($0) }
   }
 
-  package static func render(_ plan: ClusterPlan) -> String {
+  package static func lines(_ plan: ClusterPlan) -> [PlanLine] {
     let isNew = newness(in: plan)
     let hosts = plan.stages.flatMap(\.hosts).filter { isNew($0.host) }
     let count = objects(plan).count(where: \.isNew)
     let new = named(hosts) + counted(hosts, credentials: plan.credentials.count, objects: count)
-    let lines =
-      PlanText.heading(plan) + ["New"] + new + [""] + existing(plan)
-      + [PlanText.summary(plan), "`kubewright plan --verbose` shows each change."]
-    return (lines + PlanText.ending(plan)).joined(separator: "\n") + "\n"
+    let parts: [[PlanLine]] = [
+      PlanText.heading(plan), [.heading("New")], new, [.blank], existing(plan),
+      [.heading(PlanText.summary(plan))],
+      [.heading("`kubewright plan --verbose` shows each change.")], PlanText.ending(plan),
+    ]
+    return Array(parts.joined())
   }
 
   /// The section about existing resources on the hosts; empty if none changes.
-  static func existing(_ plan: ClusterPlan) -> [String] {
+  static func existing(_ plan: ClusterPlan) -> [PlanLine] {
     let isNew = newness(in: plan)
     let touched = plan.stages.flatMap(\.hosts).map { part -> HostPlan in
       let listed: [Change] = part.changes.filter {
@@ -56,9 +58,11 @@ package enum PlanOverview {
       return HostPlan(host: part.host, changes: listed)
     }
     let changed = objects(plan).filter { !$0.isNew }.map(\.object)
-    let inAPI: [String] = PlanText.objectLines(changed, .brief, reasons: false)
-    let lines = HostLines(touched, .brief).text + (inAPI.isEmpty ? [] : ["  in the API"] + inAPI)
-    return lines.isEmpty ? [] : ["Changes to existing files and services"] + lines + [""]
+    let inAPI: [PlanLine] = PlanText.objectLines(changed, .brief, reasons: false)
+    var lines: [PlanLine] = HostLines(touched, .brief).lines
+    if !inAPI.isEmpty { lines += [.prose("in the API")] + inAPI }
+    let title: PlanLine = .heading("Changes to existing files and services")
+    return lines.isEmpty ? [] : [title] + lines + [.blank]
   }
 
   private static func objects(_ plan: ClusterPlan) -> [(object: ObjectChange, isNew: Bool)] {
@@ -83,7 +87,7 @@ package enum PlanOverview {
   }
 
   /// The packages and services, below the hosts that get them.
-  private static func named(_ plans: [HostPlan]) -> [String] {
+  private static func named(_ plans: [HostPlan]) -> [PlanLine] {
     var ids: [ResourceID] = []
     var hosts: [ResourceID: [String]] = [:]
     for plan in plans {
@@ -96,12 +100,20 @@ package enum PlanOverview {
     for id in ids {
       if let group = hosts[id], !groups.contains(group) { groups.append(group) }
     }
-    return groups.flatMap { group in
+    return groups.flatMap { group -> [PlanLine] in
       let own = ids.filter { hosts[$0] == group }
       let packages = own.filter { $0.kind == Package.kind }.map(\.name)
       let services = own.compactMap(\.service)
-      return ["  " + HostLines.names(group)] + PlanText.wrapped("    + packages: ", packages)
-        + PlanText.wrapped("    + services: ", services)
+      let title: PlanLine = .prose(HostLines.names(group))
+      return [title] + list("packages: ", packages) + list("services: ", services)
+    }
+  }
+
+  /// Returns new things after their label, in a column that ends with the usual terminal.
+  private static func list(_ label: String, _ items: [String]) -> [PlanLine] {
+    let column: Int = "    + ".count + label.count
+    return PlanLine.rows(of: items, first: 80 - column, others: 80 - column).enumerated().map {
+      $0 == 0 ? .change(.create, label + $1) : .verbatim($1, indent: column)
     }
   }
 
@@ -110,7 +122,7 @@ package enum PlanOverview {
   }
 
   /// Counts the other new resources; a resource that several hosts get counts once.
-  private static func counted(_ plans: [HostPlan], credentials: Int, objects: Int) -> [String] {
+  private static func counted(_ plans: [HostPlan], credentials: Int, objects: Int) -> [PlanLine] {
     let ids = Set(plans.flatMap(\.changes).filter(isOnlyNew).map(\.id))
     let nouns = [
       (Binary.kind, "binary"), (File.kind, "file"), (ContainerImage.kind, "image"),
@@ -119,11 +131,11 @@ package enum PlanOverview {
     let counts =
       nouns.map { kind, noun in (ids.count { $0.kind == kind }, noun) } + [(objects, "API object")]
     let plurals: [String: String] = ["binary": "binaries"]
-    let keys = "  + \(credentials) keys and certificates, generated on this machine"
-    return PlanText.wrapped(
-      "  + ",
-      counts.filter { $0.0 > 0 }.map { $0.counting($1, plural: plurals[$1]) }
-    )
-      + (credentials > 0 ? [keys] : [])
+    let items: [String] = counts.filter { $0.0 > 0 }.map { $0.counting($1, plural: plurals[$1]) }
+    let lines: [PlanLine] = PlanLine.rows(of: items, first: 76, others: 76).enumerated().map {
+      $0 == 0 ? .change(.create, $1, indent: 2) : .prose($1, indent: 4)
+    }
+    let keys = "\(credentials) keys and certificates, generated on this machine"
+    return credentials > 0 ? lines + [.change(.create, keys, indent: 2)] : lines
   }
 }

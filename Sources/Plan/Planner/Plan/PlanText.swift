@@ -36,97 +36,110 @@ package enum PlanText {
     _ detail: PlanDetail,
     reasons: Bool = false
   ) -> String {
-    let skipped = skipped(plan)
-    guard !plan.isEmpty else {
-      let others = skipped.isEmpty ? "" : "the rest of "
-      let result = "No changes: \(others)\(plan.cluster) (\(plan.version)) matches the spec."
-      return (skipped + warnings(plan) + [result]).joined(separator: "\n") + "\n"
+    lines(plan, detail, reasons: reasons).text
+  }
+
+  /// Returns the lines of the plan, with the reason for each change if `reasons`.
+  package static func lines(
+    _ plan: ClusterPlan,
+    _ detail: PlanDetail,
+    reasons: Bool = false
+  ) -> [PlanLine] {
+    guard plan.isEmpty else {
+      return heading(plan) + body(plan, detail, reasons: reasons) + ending(plan)
     }
-    var lines = heading(plan)
+    let skipped = skipped(plan)
+    let others = skipped.isEmpty ? "" : "the rest of "
+    let result = "No changes: \(others)\(plan.cluster) (\(plan.version)) matches the spec."
+    return skipped + warnings(plan) + [.heading(result)]
+  }
+
+  /// Returns the changes and steps, and their summary.
+  static func body(_ plan: ClusterPlan, _ detail: PlanDetail, reasons: Bool) -> [PlanLine] {
+    var lines: [PlanLine] = []
     if !plan.credentials.isEmpty {
-      lines.append("Credentials (created on this machine, stored in the state directory)")
-      lines += plan.credentials.map { "  + \($0)" }
-      lines.append("")
+      lines.append(.heading("Credentials (created on this machine, stored in the state directory)"))
+      lines += plan.credentials.map { PlanLine.change(.create, "\($0)", indent: 2) }
+      lines.append(.blank)
     }
     let stages: [PlannedStage] = plan.stages.filter {
       !$0.hosts.isEmpty || $0.objects.isEmpty || !$0.objects.allSatisfy(detail.folds)
     }
     for (index, stage) in stages.enumerated() {
-      lines +=
-        ["Stage \(index + 1): \(title(stage.stage))"] + render(stage, detail, reasons: reasons)
-      lines +=
-        steps(plan.steps.filter { $0.stage == stage.stage }, "  in this order", detail) + [""]
+      lines.append(.heading("Stage \(index + 1): \(title(stage.stage))"))
+      lines += changes(in: stage, detail, reasons: reasons)
+      lines += steps(plan.steps.filter { $0.stage == stage.stage }, .prose("in this order"), detail)
+      lines.append(.blank)
     }
     if !plan.leaving.isEmpty {
-      lines.append("Leaving the cluster, because the spec no longer has them")
-      for host in plan.leaving { lines += ["  \(host.host)"] + host.removals.map { "    - \($0)" } }
-      lines.append("")
+      lines.append(.heading("Leaving the cluster, because the spec no longer has them"))
+      for host in plan.leaving {
+        lines.append(.prose(host.host))
+        lines += host.removals.map { PlanLine.change(.remove, $0) }
+      }
+      lines.append(.blank)
     }
-    let last = steps(plan.steps.filter { $0.stage == nil }, "At the end", detail)
-    if !last.isEmpty { lines += last + [""] }
+    let last = steps(plan.steps.filter { $0.stage == nil }, .heading("At the end"), detail)
+    if !last.isEmpty { lines += last + [.blank] }
     for upgrade in plan.later {
-      lines.append("Then the upgrade to \(upgrade.kubernetes), with etcd \(upgrade.etcd)")
-      if !upgrade.drained.isEmpty { lines.append("  drains \(HostLines.names(upgrade.drained))") }
-      lines += upgrade.staying.lines("stay").map { "  \($0)" }
-      lines += HostLines(upgrade.hosts, detail).text
-      lines += objectLines(upgrade.objects, detail, reasons: reasons) + [""]
+      lines.append(.heading("Then the upgrade to \(upgrade.kubernetes), with etcd \(upgrade.etcd)"))
+      if !upgrade.drained.isEmpty {
+        lines.append(.prose("drains \(HostLines.names(upgrade.drained))"))
+      }
+      lines += upgrade.staying.lines("stay").map { PlanLine.prose($0) }
+      lines += HostLines(upgrade.hosts, detail).lines
+      lines += objectLines(upgrade.objects, detail, reasons: reasons)
+      lines.append(.blank)
     }
     if let own = plan.stages.flatMap(\.objects).first(where: detail.folds) {
-      lines.append("Kubewright also updates its list of objects, in \(own.name).")
+      lines.append(.heading("Kubewright also updates its list of objects, in \(own.name)."))
     }
-    if lines.contains(where: hasHiddenValues) { lines += [hiddenValues, ""] }
-    lines += [summary(plan)] + ending(plan)
-    return lines.joined(separator: "\n") + "\n"
+    if lines.contains(where: hidesValue) { lines += [.heading(hiddenValues), .blank] }
+    return lines + [.heading(summary(plan))]
   }
 
   /// Returns the plan that the user confirms, with the same diffs as `kubewright plan`.
   ///
   /// New hosts get an overview unless `isVerbose`.
-  package static func proposal(_ plan: ClusterPlan, isVerbose: Bool) -> String {
-    guard plan.restored == nil else { return RestoreText.render(plan) }
-    guard !isVerbose else { return render(plan, .bookkeeping) }
-    return PlanOverview.suits(plan) ? PlanOverview.render(plan) : render(plan, .changes)
+  package static func proposal(_ plan: ClusterPlan, isVerbose: Bool) -> [PlanLine] {
+    guard plan.restored == nil else { return RestoreText.lines(plan) }
+    guard !isVerbose else { return lines(plan, .bookkeeping) }
+    return PlanOverview.suits(plan) ? PlanOverview.lines(plan) : lines(plan, .changes)
   }
 
   private static let hiddenValues: String =
     "note: previous values are hidden where they could contain a password: in a chart's data, "
     + "arguments and variables, beside a secret, and in files that others have edited"
 
-  /// Whether a diff has placeholders for values hidden by `ObjectRedactor`, or for hidden lines of a
-  /// file.
-  private static func hasHiddenValues(_ text: String) -> Bool {
-    text.split(separator: "\n").contains { line in
-      line.hasPrefix("        -")
-        && ["(hidden)", " hidden line)", " hidden lines)"].contains { line.contains($0) }
-    }
+  private static func hidesValue(_ line: PlanLine) -> Bool {
+    if case .diff(.oldName(_, let isRedacted)) = line { isRedacted } else { false }
   }
 
   /// The list of irreversible changes, shown right above the confirmation prompt.
-  package static func ending(_ plan: ClusterPlan) -> [String] {
-    plan.losses.isEmpty ? [] : ["", Loss.heading] + plan.losses.map { "  - \($0)" }
+  package static func ending(_ plan: ClusterPlan) -> [PlanLine] {
+    let losses: [PlanLine] = plan.losses.map { .change(.remove, "\($0)", indent: 2) }
+    return losses.isEmpty ? [] : [.blank, .heading(Loss.heading)] + losses
   }
 
   /// The title with the summary, the hosts that are left out, and the warnings.
-  static func heading(_ plan: ClusterPlan) -> [String] {
+  static func heading(_ plan: ClusterPlan) -> [PlanLine] {
     let previous = plan.former.map { "\($0) -> " } ?? ""
     let title = "Plan for \(plan.cluster) (\(previous)\(plan.version))"
-    let meaning: [String] = plan.meaning.map { "  \($0)" }
-    return [[title] + meaning, skipped(plan), warnings(plan)]
-      .filter { !$0.isEmpty }.flatMap { $0 + [""] }
+    let sections: [[PlanLine]] = [.section(title, plan.meaning), skipped(plan), warnings(plan)]
+    return [PlanLine](sections: sections) + [.blank]
   }
 
-  static func warnings(_ plan: ClusterPlan) -> [String] {
-    plan.warnings.map { "warning: \($0)" }
-  }
+  static func warnings(_ plan: ClusterPlan) -> [PlanLine] { plan.warnings.map(PlanLine.warning) }
 
-  package static func skipped(_ plan: ClusterPlan) -> [String] {
-    [
-      (
-        "Skipped, because they are unavailable; run `kubewright up` again when they recover",
-        plan.leftOut
-      ),
-      ("Left over, and not changed by this plan", plan.leftovers),
-    ].flatMap { title, items in items.isEmpty ? [] : [title] + items.map { $0.indented(by: 2) } }
+  package static func skipped(_ plan: ClusterPlan) -> [PlanLine] {
+    func section(_ title: String, _ items: [String]) -> [PlanLine] {
+      let lines: [PlanLine] = items.map { .prose($0.indented(by: 2), indent: 0) }
+      return lines.isEmpty ? [] : [.heading(title)] + lines
+    }
+    return section(
+      "Skipped, because they are unavailable; run `kubewright up` again when they recover",
+      plan.leftOut
+    ) + section("Left over, and not changed by this plan", plan.leftovers)
   }
 
   /// `3 hosts: 210 to create, 2 to change, 9 units to start; 1 object`.
@@ -156,18 +169,22 @@ package enum PlanText {
     return clauses.isEmpty ? "no changes on hosts" : clauses.joined(separator: "; ")
   }
 
-  private static func render(_ stage: PlannedStage, _ detail: PlanDetail, reasons: Bool) -> [String]
+  private static func changes(in stage: PlannedStage, _ detail: PlanDetail, reasons: Bool)
+    -> [PlanLine]
   {
-    let objects = objectLines(stage.objects, detail, reasons: reasons)
-    let hosts = HostLines(stage.hosts, detail, reasons: reasons).text
+    var lines: [PlanLine] = objectLines(stage.objects, detail, reasons: reasons)
+    lines += HostLines(stage.hosts, detail, reasons: reasons).lines
     let moves = stage.hosts.filter { $0.leavingPods > 0 }.map {
       "\($0.leavingPods) from \($0.host)"
     }
-    return objects + hosts
-      + (moves.isEmpty ? [] : ["  pods move to other nodes first: \(HostLines.names(moves))"])
+    if !moves.isEmpty {
+      lines.append(.prose("pods move to other nodes first: \(HostLines.names(moves))"))
+    }
+    return lines
   }
 
-  private static func steps(_ steps: [Step], _ title: String, _ detail: PlanDetail) -> [String] {
+  private static func steps(_ steps: [Step], _ title: PlanLine, _ detail: PlanDetail) -> [PlanLine]
+  {
     let lines = StepText.lines(steps, isComplete: detail == .everything)
     return lines.isEmpty ? [] : [title] + lines
   }
@@ -176,34 +193,24 @@ package enum PlanText {
     _ objects: [ObjectChange],
     _ detail: PlanDetail,
     reasons: Bool
-  ) -> [String] {
+  ) -> [PlanLine] {
     objects.filter { !detail.folds($0) }.flatMap { object in
-      lines(
-        "\(object.action.symbol) \(object.name)  \(object.summary)"
-          + (object.note.map { " (\($0))" } ?? ""),
+      change(
+        object.action,
+        "\(object.name)  \(object.summary)" + (object.note.map { " (\($0))" } ?? ""),
         reason: reasons ? object.reason : nil,
-        diff: detail.shows(object.action) ? object.diff : nil
+        diff: detail.shows(object.action) ? object.comparison : nil
       )
     }
   }
 
-  /// Returns `start` and the list, wrapped to the terminal width; no lines if the list is empty.
-  static func wrapped(_ start: String, _ items: [String], width: Int = 80, indent: Int? = nil)
-    -> [String]
+  /// The line of a change, with its reason and diff.
+  static func change(_ action: Change.Action, _ title: String, reason: String?, diff: UnifiedDiff?)
+    -> [PlanLine]
   {
-    let indent = String(repeating: " ", count: indent ?? start.count)
-    return items.dropFirst().reduce(into: items.prefix(1).map { start + $0 }) { lines, item in
-      let last = lines.removeLast()
-      lines +=
-        last.count + item.count + 3 <= width ? ["\(last), \(item)"] : ["\(last),", indent + item]
-    }
-  }
-
-  /// A line of the plan with its reason and diff.
-  static func lines(_ title: String, reason: String?, diff: String?) -> [String] {
-    var lines = ["    " + title]
-    if let reason { lines.append("        \(reason)") }
-    if let diff, !diff.isEmpty { lines.append(diff.trimmingTrailingNewline.indented(by: 8)) }
+    var lines: [PlanLine] = [.change(action, title)]
+    if let reason { lines.append(.verbatim(reason, indent: 8)) }
+    if let diff { lines += diff.lines.map(PlanLine.diff) }
     return lines
   }
 
@@ -217,11 +224,5 @@ package enum PlanText {
     case .nodes: "nodes"
     case .addons: "add-ons and manifests"
     }
-  }
-}
-
-extension String {
-  fileprivate var trimmingTrailingNewline: String {
-    hasSuffix("\n") ? String(dropLast()) : self
   }
 }

@@ -3,7 +3,7 @@
 /// Renders steps, with one line for consecutive steps on the same hosts.
 package enum StepText {
   /// Returns the lines; the list is truncated unless `isComplete`.
-  package static func lines(_ steps: [Step], isComplete: Bool = false) -> [String] {
+  package static func lines(_ steps: [Step], isComplete: Bool = false) -> [PlanLine] {
     var groups: [(hosts: [String], words: [String])] = []
     var previous: Step?
     for step in steps {
@@ -18,9 +18,8 @@ package enum StepText {
     }
     let shown = isComplete ? groups.count : 20
     let rest = groups.dropFirst(shown).reduce(0) { $0 + $1.words.count }
-    return groups.prefix(shown).flatMap { hosts, words in
-      let names = hosts.isEmpty ? "" : "\(HostLines.names(hosts)): "
-      return PlanText.wrapped("    " + names, words, width: 100, indent: 6)
-    } + (rest > 0 ? ["    and \(rest) more steps; `kubewright plan --verbose` shows all"] : [])
+    let lines: [PlanLine] = groups.prefix(shown).map { .steps($0.words, hosts: $0.hosts) }
+    let more: String = "and \(rest) more steps; `kubewright plan --verbose` shows all"
+    return rest > 0 ? lines + [.prose(more, indent: 4)] : lines
   }
 }

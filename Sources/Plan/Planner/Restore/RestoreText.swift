@@ -2,8 +2,8 @@
 
 /// Renders a restore plan with the most important facts last, right above the confirmation prompt.
 package enum RestoreText {
-  package static func render(_ plan: ClusterPlan) -> String {
-    let changes: [String] = PlanOverview.existing(plan)
+  package static func lines(_ plan: ClusterPlan) -> [PlanLine] {
+    let changes: [PlanLine] = PlanOverview.existing(plan)
     let outline: [String] = [
       "1. Prepare the hosts; nothing stops yet.",
       "2. Stop the cluster, and set etcd's data aside. Pods keep running, without a drain.",
@@ -11,18 +11,17 @@ package enum RestoreText {
       "4. Start the other services and members, and delete the nodes that are lost.",
       "5. Apply the spec's add-ons, manifests and charts.",
     ]
-    let sections: [[String]] = [
-      [
+    let sections: [[PlanLine]] = [
+      .section(
         "Restore of \(plan.cluster) (\(plan.version))",
-        "  the cluster stops, and starts again with the data below",
-      ],
-      changes + [PlanText.summary(plan)],
-      ["In this order"] + outline.map { "  \($0)" },
+        ["the cluster stops, and starts again with the data below"]
+      ),
+      changes + [.heading(PlanText.summary(plan))],
+      .section("In this order", outline),
       PlanText.skipped(plan),
-      ["The data is intact, and etcd has read it"] + (plan.restored ?? []).map { "  \($0)" },
+      .section("The data is intact, and etcd has read it", plan.restored ?? []),
       PlanText.warnings(plan),
     ]
-    let lines = Array(sections.filter { !$0.isEmpty }.joined(separator: [""]))
-    return (lines + PlanText.ending(plan)).joined(separator: "\n") + "\n"
+    return [PlanLine](sections: sections) + PlanText.ending(plan)
   }
 }

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Resources
+
 /// Renders a plan as a comment on a pull request.
 package enum PlanMarkdown {
   /// GitHub limits comments to 65,536 characters.
@@ -16,21 +18,15 @@ package enum PlanMarkdown {
       + plan.leftovers.map { "left over: \($0)" } + plan.warnings.map { "warning: \($0)" }
     if !notes.isEmpty { parts.append(fenced(notes.joined(separator: "\n"), as: "text")) }
     guard !plan.isEmpty else { return parts.joined(separator: "\n\n") + "\n" }
-    var changes = plan
-    changes.skipped = []
-    changes.skippedObjects = []
-    changes.warnings = []
-    changes.losses = []
-    changes.meaning = []
-    changes.leftovers = []
     let ending = ending(plan.losses)
     let longest = longest - (parts + ending).joined().utf8.count
-    var text = PlanText.render(changes, detail, reasons: reasons)
-    if text.utf8.count > longest { text = PlanText.render(changes, .brief) }
-    let all: [Substring] = text.split(separator: "\n", omittingEmptySubsequences: false)
-    let lines: [Substring] = withoutDiffHeaders(Array(all.dropFirst(2).dropLast()))
+    var body: [PlanLine] = PlanText.body(plan, detail, reasons: reasons)
+    if body.text.utf8.count > longest { body = PlanText.body(plan, .brief, reasons: false) }
+    let lines: [Substring] = body.compactMap(marked).flatMap {
+      $0.split(separator: "\n", omittingEmptySubsequences: false)
+    }
     var size = 0
-    let shown = lines.map(marked).prefix { line in
+    let shown: [String] = lines.map { String($0) }.prefix { line in
       size += line.utf8.count + 1
       return size <= longest
     }
@@ -49,28 +45,19 @@ package enum PlanMarkdown {
     return ["**\(Loss.heading)**", fenced(lines.joined(separator: "\n"), as: "diff")]
   }
 
-  /// Removes `--- NAME` and `+++ NAME`, which would look like changes; the line above has the name.
-  private static func withoutDiffHeaders(_ lines: [Substring]) -> [Substring] {
-    func starts(_ index: Int, with text: String) -> Bool {
-      lines.indices.contains(index) && lines[index].hasPrefix("        " + text)
+  /// Returns a line with its sign in the first column, where it triggers syntax highlighting.
+  ///
+  /// The names in a diff are left out: they would look like changes, and the line above has them.
+  private static func marked(_ line: PlanLine) -> String? {
+    switch line {
+    case .diff(.oldName), .diff(.newName): return nil
+    default:
+      guard let action = line.action, [.create, .remove, .restart].contains(action) else {
+        return line.text
+      }
+      let margin = String(repeating: " ", count: line.indent)
+      return action.symbol + margin + line.afterSymbol
     }
-    // An empty new file has no hunk.
-    func isHeader(_ index: Int) -> Bool {
-      starts(index, with: "--- ") && starts(index + 1, with: "+++ ")
-        && (starts(index + 2, with: "@@ ") || starts(index, with: "--- /dev/null"))
-    }
-    return lines.indices.filter { !isHeader($0) && !isHeader($0 - 1) }.map { lines[$0] }
-  }
-
-  /// Moves a leading diff sign to the first column, where it triggers syntax highlighting.
-  private static func marked(_ line: Substring) -> String {
-    let indent = line.prefix { $0 == " " }
-    let rest = line.dropFirst(indent.count)
-    // Diff signs are indented by at most 8 columns. A dash further right starts a YAML list item.
-    guard indent.count <= 8, let sign = rest.first, "+-!".contains(sign) else {
-      return String(line)
-    }
-    return "\(sign)\(indent)\(rest.dropFirst())"
   }
 
   /// Returns `text` as a Markdown code block.

@@ -1,6 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Planner
+package import Planner
 import Spec
 import Values
 
@@ -29,24 +29,28 @@ package struct RecoveryPlan: Sendable {
     (.distrusting, "Remove the lost CAs; services restart once more."),
   ]
 
-  package var text: String {
+  package var lines: [PlanLine] {
     let steps: [String] = Self.outline.enumerated().drop { $1.phase != phase }
-      .map { "  \($0 + 1). \($1.text)" }
+      .map { "\($0 + 1). \($1.text)" }
     let source: String =
       phase == .lockedOut
       ? "The keys come from \(witnesses.joined(separator: ", "))."
       : "This continues an interrupted run."
     let command: String? = RotationSteps.commandNotice(cluster)
-    let sections: [[String]] = [
-      ["Recovery of \(cluster.name)"],
-      [source, "Data and volumes stay, and no node is drained.", command].compactMap(\.self),
-      ["In this order"] + steps,
-      (warnings + cluster.keptDefaultWarnings + cluster.userDataNotice).map { "warning: \($0)" },
-      ["Cannot be undone", "  Every kubeconfig and certificate of the lost CAs stops working."]
-        + (endsSharing
-          ? ["  The shared state is discarded, and other operators lose their access."] : []),
+    let facts: [String?] = [source, "Data and volumes stay, and no node is drained.", command]
+    let notices: [String] = warnings + cluster.keptDefaultWarnings + cluster.userDataNotice
+    let losses: [String?] = [
+      "Every kubeconfig and certificate of the lost CAs stops working.",
+      endsSharing ? "The shared state is discarded, and other operators lose their access." : nil,
     ]
-    return sections.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
+    let sections: [[PlanLine]] = [
+      [.heading("Recovery of \(cluster.name)")],
+      facts.compactMap { $0.map(PlanLine.heading) },
+      .section("In this order", steps),
+      notices.map(PlanLine.warning),
+      .section("Cannot be undone", losses.compactMap(\.self)),
+    ]
+    return [PlanLine](sections: sections)
   }
 
   private var warnings: [String] {

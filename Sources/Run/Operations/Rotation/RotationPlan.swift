@@ -243,44 +243,39 @@ package struct RotationPlan: Sendable {
   }
 
   /// The credentials that only the user can replace; empty for a rotation.
-  package var manualSteps: String {
-    guard let lines = revocation?.manualSteps else { return "" }
-    return (["Only you can replace these"] + lines.map { "  * \($0)" }).joined(separator: "\n")
-      + "\n"
+  package var manualSteps: [PlanLine] {
+    guard let lines = revocation?.manualSteps else { return [] }
+    return .section("Only you can replace these", lines.map { "* \($0)" })
   }
 
   /// Returns the plan, which summarizes its steps unless `isVerbose`.
-  package func text(isVerbose: Bool = false) -> String {
-    summary(isVerbose: isVerbose) + (revocation == nil ? "" : "\n" + manualSteps)
-  }
-
-  private func stepLines(isVerbose: Bool) -> [String] {
-    let all: [RotationStep] = steps.filter { !$0.effect.words.isEmpty }
-    let named: [String] = all.filter(\.needsMention).map(\.effect.words)
-    guard !isVerbose, named.count < all.count else {
-      return ["In this order"] + all.enumerated().map { "  \($0 + 1). \($1.effect.words)" }
-    }
-    return ["Among its \(all.count) steps (--verbose lists all)"]
-      + named.distinct.map { (words: String) -> String in
-        let times: Int = named.count { $0 == words }
-        return "  * \(times > 1 ? "\(times) times: " : "")\(words)"
-      }
-  }
-
-  private func summary(isVerbose: Bool) -> String {
+  package func lines(isVerbose: Bool = false) -> [PlanLine] {
     let notes: [String?] = [
       continues ? "This continues an interrupted run." : nil, RotationSteps.commandNotice(cluster),
     ]
-    let sections: [[String]] = [
-      ["Plan for \(cluster.name)"] + (meaning + notes.compactMap(\.self)).map { "  \($0)" },
-      pending.map(PlanText.skipped) ?? [], warnings.map { "warning: \($0)" },
+    var sections: [[PlanLine]] = [
+      .section("Plan for \(cluster.name)", meaning + notes.compactMap(\.self)),
+      pending.map(PlanText.skipped) ?? [], warnings.map(PlanLine.warning),
       stepLines(isVerbose: isVerbose),
     ]
-    let text: String =
-      sections.filter { !$0.isEmpty }.joined(separator: [""]).joined(separator: "\n") + "\n"
-    guard let pending, !pending.isEmpty else { return text }
-    return text + "\nThe first update of the hosts follows this plan.\n\n"
-      + PlanText.render(pending, .brief)
+    if let pending, !pending.isEmpty {
+      sections.append([.heading("The first update of the hosts follows this plan.")])
+      sections.append(PlanText.lines(pending, .brief))
+    }
+    return [PlanLine](sections: sections + [manualSteps])
+  }
+
+  private func stepLines(isVerbose: Bool) -> [PlanLine] {
+    let all: [RotationStep] = steps.filter { !$0.effect.words.isEmpty }
+    let named: [String] = all.filter(\.needsMention).map(\.effect.words)
+    guard !isVerbose, named.count < all.count else {
+      return .section("In this order", all.enumerated().map { "\($0 + 1). \($1.effect.words)" })
+    }
+    let items: [String] = named.distinct.map { (words: String) -> String in
+      let times: Int = named.count { $0 == words }
+      return "* \(times > 1 ? "\(times) times: " : "")\(words)"
+    }
+    return .section("Among its \(all.count) steps (--verbose lists all)", items)
   }
 
   private var meaning: [String] {
