@@ -11,6 +11,25 @@ package enum NearestSpelling {
     return scored.filter { $0.0 <= limit }.min { ($0.0, $0.1) < ($1.0, $1.1) }?.1
   }
 
+  /// Returns the flag that shares the most words with `flag`; Kubernetes renames word by word.
+  ///
+  /// The two must share more than half of their combined words. Exactly half is enough if one has
+  /// all words of the other.
+  package static func of(renamed flag: String, among candidates: Set<String>) -> String? {
+    func words(_ name: String) -> Set<Substring> {
+      Set(name.split(separator: "-")).subtracting(["experimental"])
+    }
+    let own: Set<Substring> = words(flag)
+    let scored = candidates.compactMap { candidate -> (share: Double, name: String)? in
+      let other: Set<Substring> = words(candidate)
+      let common: Int = own.intersection(other).count
+      let share = Double(common) / Double(max(1, own.union(other).count))
+      let isSimilar: Bool = share > 0.5 || share == 0.5 && common == min(own.count, other.count)
+      return isSimilar ? (share, candidate) : nil
+    }
+    return scored.min { ($1.share, $0.name) < ($0.share, $1.name) }?.name
+  }
+
   /// The optimal string alignment distance: an insertion, deletion, replacement or swap costs one.
   package static func distance(_ left: String, _ right: String) -> Int {
     let a = Array(left)

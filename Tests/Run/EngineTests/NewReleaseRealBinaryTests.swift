@@ -48,8 +48,8 @@ struct NewReleaseRealBinaryTests {
     command.arguments += ["--gone=1", "--experimental-vmodule=a=1"]
     #expect(
       try await command.refusals() == [
-        .unknown(.flag("gone"), successor: nil),
-        .unknown(.flag("experimental-vmodule"), successor: .flag("vmodule")),
+        .flag("gone", successor: nil),
+        .flag("experimental-vmodule", successor: "vmodule"),
       ]
     )
   }
@@ -63,15 +63,6 @@ struct NewReleaseRealBinaryTests {
     #expect(!text.contains("healthz") && !text.contains("/dev/null"), "\(text)")
   }
 
-  @Test func aFlagMayHaveBecomeAField() async throws {
-    var command = try command(.kubelet)
-    command.arguments.append("--node-lease-duration=40s")
-    let field = RejectedSetting.Setting.field("nodeLeaseDurationSeconds")
-    #expect(
-      try await command.refusals() == [.unknown(.flag("node-lease-duration"), successor: field)]
-    )
-  }
-
   @Test(arguments: [
     (KubernetesComponent.kubelet, "podPidsLimit", "pidsLimit"),
     (.proxy, "metricsBindAddress", "metricsAddress"),
@@ -81,7 +72,7 @@ struct NewReleaseRealBinaryTests {
   {
     var command = try command(component)
     command.configuration?.replace(new, with: old)
-    #expect(try await command.refusals() == [.unknown(.field(old), successor: .field(new))])
+    #expect(try await command.refusals() == [.field(old)])
   }
 
   @Test(arguments: [

@@ -37,9 +37,9 @@ import Values
     #expect(try await command.release() == KubernetesVersion(1, 40, 0))
     #expect(
       try await command.refusals() == [
-        .unknown(.flag("gone"), successor: nil),
+        .flag("gone", successor: nil),
         .other("Error: invalid argument Gone=true for --feature-gates flag"),
-        .unknown(.flag("address"), successor: .flag("bind-address")),
+        .flag("address", successor: "bind-address"),
       ]
     )
   }
@@ -83,6 +83,6 @@ import Values
   func successorsOfThePastAreFound(_ component: KubernetesComponent, _ old: String, _ new: String?)
   {
     let flags = Catalog.standard.flags(of: component, at: Minor(1, 34))
-    #expect(SimilarNames.to(old, among: flags).first == new)
+    #expect(NearestSpelling.of(renamed: old, among: flags) == new)
   }
 }

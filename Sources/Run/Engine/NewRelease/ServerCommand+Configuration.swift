@@ -2,7 +2,6 @@
 
 import Catalog
 package import Components
-import Platform
 
 /// Validates configuration files with the kubelet and kube-proxy binaries.
 ///
@@ -35,32 +34,10 @@ extension ServerCommand {
     // Errors that also occur with an empty configuration come from this machine or from how the
     // binary is stopped.
     let empty = try await read(header)
-    var refusals: [RejectedSetting] = []
-    for field in found.unknown where !empty.unknown.contains(field) {
-      refusals.append(.unknown(.field(field), successor: try await successor(ofField: field)))
-    }
+    let refusals: [RejectedSetting] =
+      found.unknown.filter { !empty.unknown.contains($0) }.map(RejectedSetting.field)
     let errors = found.errors.filter { !empty.errors.contains($0) || $0.contains("no kind ") }
     return errors.isEmpty ? refusals : refusals + [.other(errors.joined(separator: ", "))]
-  }
-
-  /// Returns a field with a similar name on the same level, if the binary accepts one.
-  ///
-  /// No binary lists its fields, but Go keeps all struct tags in the binary, so the tags are the
-  /// candidates.
-  func successor(ofField field: String) async throws -> RejectedSetting.Setting? {
-    guard configuration != nil, try await namesUnknownFields() else { return nil }
-    var levels = field.split(separator: ".").map(String.init)
-    let name = levels.popLast() ?? ""
-    let tags = try await LocalCommand("grep", "-aoE", "json:\"[a-zA-Z0-9]+", file).outcome().output
-    let names = Set(tags.split(separator: "\n").map { String($0.dropFirst("json:\"".count)) })
-    for candidate in SimilarNames.to(name, among: names.subtracting(fields)).prefix(12) {
-      let line = levels.reversed().reduce("\(candidate): null") { "\($1): {\($0)}" }
-      if try await !read("\(header)\(line)\n").unknown.contains(where: { $0.hasSuffix(candidate) })
-      {
-        return .field((levels + [candidate]).joined(separator: "."))
-      }
-    }
-    return nil
   }
 
   /// A path that nobody can read or create.

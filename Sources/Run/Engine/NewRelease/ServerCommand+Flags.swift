@@ -35,7 +35,7 @@ extension ServerCommand {
       guard let error = answer.error else { return refusals }
       let unknown = answer.names(after: "unknown flag: --").first
       if let unknown {
-        refusals.append(.unknown(.flag(unknown), successor: try await successor(ofFlag: unknown)))
+        refusals.append(.flag(unknown, successor: try await successor(ofFlag: unknown)))
       } else {
         refusals.append(.other(error))
       }
@@ -47,15 +47,12 @@ extension ServerCommand {
   }
 
   /// Returns the likely replacement for a removed flag.
-  ///
-  /// Configuration fields are tried first, because many kubelet flags have become fields.
-  private func successor(ofFlag flag: String) async throws -> RejectedSetting.Setting? {
-    if let field = try await successor(ofField: flag) { return field }
+  private func successor(ofFlag flag: String) async throws -> String? {
     let shown = try await run(["--help"]).output.split(separator: "\n").compactMap { line in
       let word = line.split(separator: " ").first ?? ""
       return word.hasPrefix("--") ? String(word.dropFirst(2)) : nil
     }
-    return SimilarNames.to(flag, among: Set(shown).subtracting(flags)).first.map { .flag($0) }
+    return NearestSpelling.of(renamed: flag, among: Set(shown).subtracting(flags))
   }
 
   /// The output of a binary.
