@@ -163,7 +163,7 @@ import Values
     arguments: [(1, 60_000, 200), (100, 60_000, 500), (3000, 60_000, 5000), (600, 1200, 300)]
   )
   func pause(check: Int, waited: Int, pause: Int) {
-    let found = HealthCheck.pause(after: .milliseconds(check), waited: .milliseconds(waited))
+    let found = WorkloadWait.pause(after: .milliseconds(check), waited: .milliseconds(waited))
     #expect(found == .milliseconds(pause))
   }
 

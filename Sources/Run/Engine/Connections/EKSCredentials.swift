@@ -47,9 +47,6 @@ package struct EKSCredentials: Sendable {
   /// - Throws: `Failure` if there are no AWS credentials, or AWS rejects them.
   package func token() async throws -> Sensitive { try await tokens.token() }
 
-  /// How long the cluster has been rejecting the operator; zero if it accepted the last request.
-  func rejectionTime() async -> Duration { await tokens.rejectionTime }
-
   /// Returns true at the first call only, so that a rejection is reported once.
   func isFirstReport() async -> Bool { await tokens.isFirstReport() }
 
@@ -106,7 +103,7 @@ private actor TokenCache {
   private let ask: @Sendable () async throws -> CallerARN
   private var latest: (token: Sensitive, since: Duration)?
   private var known: Result<CallerARN, Failure>?
-  private var rejectedSince: Duration?
+  private var isRejected: Bool = false
   private var isReported = false
 
   /// API servers accept a token for 15 minutes.
@@ -124,7 +121,7 @@ private actor TokenCache {
 
   func token() async throws -> Sensitive {
     let now = Time.now
-    let lifetime = rejectedSince == nil ? Self.lifetime : Self.lifetimeAfterRejection
+    let lifetime = isRejected ? Self.lifetimeAfterRejection : Self.lifetime
     if let latest, now - latest.since < lifetime { return latest.token }
     let token = try await make()
     latest = (token, now)
@@ -145,11 +142,9 @@ private actor TokenCache {
     return answer
   }
 
-  var rejectionTime: Duration { rejectedSince.map { Time.now - $0 } ?? .zero }
+  func wasRejected() { isRejected = true }
 
-  func wasRejected() { rejectedSince = rejectedSince ?? Time.now }
-
-  func wasAccepted() { rejectedSince = nil }
+  func wasAccepted() { isRejected = false }
 
   func isFirstReport() -> Bool {
     defer { isReported = true }

@@ -116,17 +116,6 @@ package struct HealthCheck: Sendable {
     Catalog.standard.has(.fastReadiness, at: version.minor) ? nil : Duration.milliseconds(1500)
   }
 
-  /// How many denials in a row end a wait; a single one may come from a token that just expired.
-  private static let rejectionLimit = 3
-
-  /// Returns the delay before the next poll, which is longer for the slow checks of large clusters.
-  ///
-  /// It is between 200 ms and 5 s. Within that range, it is at most a quarter of the time `waited`
-  /// so far.
-  static func pause(after check: Duration, waited: Duration) -> Duration {
-    min(max(.milliseconds(200), min(check * 5, waited / 4)), .seconds(5))
-  }
-
   func nodeName(of host: String) -> String { nodeNames[host] ?? host }
 
   /// Returns the nodes of `hosts` that have registered, by host name.
@@ -151,71 +140,55 @@ package struct HealthCheck: Sendable {
       return try await until(what, host: nil, watch) { check(try await nodes(of: hosts)) }
     }
     var followed = NodeWatch(hosts.map(nodeName))
-    var ready = 0
-    func progress() -> Int { ready }
-    try await until(what, host: nil, backsOff: false, progress: progress, watch) {
+    try await wait(until: what, host: nil, backsOff: false, watch) {
       try await clients.withAnyAPI { try await followed.update(from: $0) }
-      ready = byHost(hosts, followed.nodes).values.count { $0.ready }
-      return check(byHost(hosts, followed.nodes))
+      let nodes: [String: NodeStatus] = byHost(hosts, followed.nodes)
+      return WorkloadWait.PollResult(check(nodes), progress: nodes.values.count { $0.ready })
     }
   }
 
   /// Repeats `check` up to five times a second, until it returns nil instead of a reason.
-  ///
-  /// With `backsOff`, slow checks are repeated less often. The timeout resets whenever `progress`
-  /// reaches a new maximum.
   package func until(
     _ what: String,
     host: String?,
-    backsOff: Bool = true,
-    progress: () async -> Int = { 0 },
     _ watch: () async throws -> String? = { nil },
     _ check: () async throws -> String?
   ) async throws {
-    var poll = Poll(until: what, timeout: timeout, events)
-    var nextWatch = Time.now + watchInterval
-    var latest = ""
-    var rejections = 0
-    while true {
-      let start = poll.elapsed
-      do {
-        guard let reason = try await check() else { return }
-        latest = reason
-        rejections = 0
-      } catch let failure as Failure where failure.kind == .unreachable || failure.kind == .step {
-        latest = failure.why ?? failure.what
-        rejections = 0
-      } catch let failure as Failure where failure.kind.isAccessDenied {
-        rejections += 1
-        if let eks = clients.eks, rejections >= Self.rejectionLimit,
-          await eks.rejectionTime() >= grace
-        {
-          throw failure
-        }
-        latest = failure.why ?? failure.what
-      }
-      let pause = Self.pause(after: backsOff ? poll.elapsed - start : .zero, waited: poll.elapsed)
-      poll.extend(for: await progress())
-      var lastingProblem: String?
-      if Time.now >= nextWatch {
-        lastingProblem = try await watch()
-        nextWatch = Time.now + watchInterval
-      }
-      let least = Duration.seconds(rejections > 0 ? 1 : 0)
-      guard lastingProblem == nil, try await poll.again(latest, after: max(pause, least)) else {
-        // The timeout hint goes into the message, because callers replace the remedy with their
-        // own.
-        let more =
-          lastingProblem == nil ? " (\(MinimumTimeout.option(beyond: timeout)) waits longer)" : ""
-        throw Failure(
-          .deadline,
-          host: host,
-          "gave up after waiting \(poll.elapsed.components.seconds) s until \(what)\(more)",
-          why: [lastingProblem, latest].compactMap(\.self).joined(separator: "\n"),
-          remedy: Applier.continueRemedy
-        )
-      }
+    try await wait(until: what, host: host, backsOff: true, watch) {
+      WorkloadWait.PollResult(try await check())
     }
+  }
+
+  private func wait(
+    until what: String,
+    host: String?,
+    backsOff: Bool,
+    _ watch: () async throws -> String?,
+    _ rule: () async throws -> WorkloadWait.PollResult
+  ) async throws {
+    let loop = WorkloadWait(
+      timeout: timeout,
+      events: events,
+      // Our own servers may deny requests for as long as they take to get new credentials.
+      denialLimit: clients.eks == nil ? nil : grace,
+      backsOff: backsOff,
+      takesInterludes: false
+    )
+    var nextWatch: Duration = Time.now + watchInterval
+    func watchIfDue() async throws -> String? {
+      guard Time.now >= nextWatch else { return nil }
+      defer { nextWatch = Time.now + watchInterval }
+      return try await watch()
+    }
+    guard var stall = try await loop.stall(until: what, watch: watchIfDue, rule) else { return }
+    stall.failure.host = host
+    throw stall.failure
+  }
+}
+
+extension WorkloadWait.PollResult {
+  fileprivate init(_ reason: String?, progress: Int = 0) {
+    self.init(lags: reason.map { [PendingCondition(name: "", text: $0)] } ?? [], progress: progress)
   }
 }
 
