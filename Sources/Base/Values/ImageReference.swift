@@ -20,7 +20,7 @@ package struct ImageReference: Sendable, Hashable, Comparable, Codable, CustomSt
       tag = String(text[text.index(after: colon)...])
     }
     var parts = path.split(separator: "/", omittingEmptySubsequences: false).map(String.init)
-    if parts.count == 1 || !(parts[0].contains { ".:".contains($0) } || parts[0] == "localhost") {
+    if Self.namedRegistry(in: path) == nil {
       parts = (parts.count == 1 ? ["docker.io", "library"] : ["docker.io"]) + parts
     }
     let host = parts[0].split(separator: ":", omittingEmptySubsequences: false)
@@ -33,6 +33,15 @@ package struct ImageReference: Sendable, Hashable, Comparable, Codable, CustomSt
     else { return nil }
     description = parts.joined(separator: "/") + ":" + tag
     guard description.utf8.count <= Self.longest else { return nil }
+  }
+
+  /// Returns the registry of any name, also of one that has a digest or is invalid.
+  package static func registry(of name: String) -> String { namedRegistry(in: name) ?? "docker.io" }
+
+  private static func namedRegistry(in name: String) -> String? {
+    guard let slash = name.firstIndex(of: "/") else { return nil }
+    let first = String(name[..<slash])
+    return first.contains { ".:".contains($0) } || first == "localhost" ? first : nil
   }
 
   /// The name as Docker lists it, without the default registry and directory.

@@ -50,7 +50,7 @@ extension Evidence {
     }
     // A node that is not Ready does not report its pressure conditions.
     if all.contains(.node(host)) {
-      all.formUnion(NodePressure.remedies.keys.map { Subsystem.pressure(host, condition: $0) })
+      all.formUnion(NodePressure.kinds.keys.map { Subsystem.pressure(host, condition: $0) })
     }
     let own: [String] = all.filter { $0.host == host }.map(\.nameOnHost).sorted()
     return HostFault(rule: rule, what: what, part: parts.first?.nameOnHost ?? "", parts: own)

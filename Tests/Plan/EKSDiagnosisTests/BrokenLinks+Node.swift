@@ -14,7 +14,7 @@ extension JoinDiagnosisTests {
     .init(
       "kubelet fails",
       "kubelet.service keeps restarting: exit code 1, 4 restarts",
-      "misconfiguration: kubelet cgroup driver"
+      "4 restarts: failed to run Kubelet: misconfiguration: kubelet cgroup driver"
     ) { found, _ in
       found.node = .init(exitCode: 0, status: 404)
       found.kubelet.properties = [

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Findings
 import Values
 
 /// Checks the host's units, and the node's registration and conditions.
@@ -35,7 +36,7 @@ struct NodeDiagnosis: LinkDiagnosis {
     return finding(
       as: .step,
       "\(unit) \(state)",
-      why: Self.lastError(of: service.log),
+      why: UnitLog.lastError(in: service.log),
       remedy: "see `journalctl -u \(unit)`, fix the cause, and run `kubewright up` again"
     )
   }
@@ -51,25 +52,9 @@ struct NodeDiagnosis: LinkDiagnosis {
     return finding(
       as: .step,
       "the kubelet runs, but has not registered the node \(probe.nodeName)",
-      why: Self.lastError(of: evidence.kubelet.log),
+      why: UnitLog.lastError(in: evidence.kubelet.log),
       remedy: "see `journalctl -u \(probe.kubeletUnit)`: the cluster accepts the host's identity"
     )
-  }
-
-  /// Returns the last error in a log, or else the last line.
-  ///
-  /// klog starts the line of an error with E or F and the date (`E0102`).
-  private static func lastError(of log: [String]) -> String? {
-    let isError = { (line: String) in
-      guard let first = line.first, first == "E" || first == "F" else {
-        return line.contains("rror:") || line.contains("unknown flag")
-          || line.contains("level=fatal")
-          || line.contains("level=error")
-      }
-      let day = line.dropFirst().prefix(4)
-      return day.count == 4 && day.allSatisfy { ("0"..."9").contains($0) }
-    }
-    return log.last(where: isError) ?? log.last
   }
 
   // MARK: NotReady
@@ -83,7 +68,7 @@ struct NodeDiagnosis: LinkDiagnosis {
         finding(
           as: .step,
           "the node is registered, but its kubelet has not reported yet",
-          why: Self.lastError(of: evidence.kubelet.log),
+          why: UnitLog.lastError(in: evidence.kubelet.log),
           remedy: "wait a moment; if the error persists, see `journalctl -u \(probe.kubeletUnit)`"
         )
       ]
@@ -100,7 +85,7 @@ struct NodeDiagnosis: LinkDiagnosis {
       return finding(
         as: .step,
         "the node is registered and NotReady: its container runtime does not answer",
-        why: [message, Self.lastError(of: evidence.runtime.log) ?? ""].filter { !$0.isEmpty }
+        why: [message, UnitLog.lastError(in: evidence.runtime.log) ?? ""].filter { !$0.isEmpty }
           .joined(separator: "\n"),
         remedy:
           "see `journalctl -u \(probe.runtimeUnit)`, and check that the kubelet's runtime endpoint"
@@ -124,7 +109,7 @@ struct NodeDiagnosis: LinkDiagnosis {
       return finding(
         as: .step,
         "the node is registered, but its kubelet has stopped reporting",
-        why: [message, Self.lastError(of: evidence.kubelet.log) ?? ""].filter { !$0.isEmpty }
+        why: [message, UnitLog.lastError(in: evidence.kubelet.log) ?? ""].filter { !$0.isEmpty }
           .joined(separator: "\n"),
         remedy: "see `journalctl -u \(probe.kubeletUnit)`"
       )
@@ -154,17 +139,12 @@ struct NodeDiagnosis: LinkDiagnosis {
   }
 
   private func underPressure(_ condition: JoinEvidence.Condition) -> Failure? {
-    let lacking = [
-      "DiskPressure": "disk", "MemoryPressure": "memory", "PIDPressure": "process ids",
-    ]
-    guard let what = lacking[condition.type] else { return nil }
+    guard let pressure = NodePressure.kinds[condition.type] else { return nil }
     return finding(
       as: .step,
-      "the node is short of \(what): \(condition.type)",
+      "the node is short of \(pressure.resource): \(condition.type)",
       why: condition.message,
-      remedy: condition.type == "DiskPressure"
-        ? "free disk space for /var/lib/kubelet and the runtime's images"
-        : "stop the processes that use it, or use a larger machine"
+      remedy: pressure.remedy
     )
   }
 }

@@ -167,7 +167,7 @@ package struct NodeEvidence: Sendable {
     networkError = node.conditions(with: "True").first { $0["type"] == "NetworkUnavailable" }
       .map { $0["message"]?.string ?? "" }
     for condition in node.conditions(with: "True") {
-      guard let type = condition["type"]?.string, NodePressure.remedies[type] != nil else {
+      guard let type = condition["type"]?.string, NodePressure.kinds[type] != nil else {
         continue
       }
       pressures[type] = condition["message"]?.string ?? ""

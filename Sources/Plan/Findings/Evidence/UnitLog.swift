@@ -30,6 +30,17 @@ package enum UnitLog {
     return essence(of: Array(lines[..<end])).last.map { Finding.line($0) }
   }
 
+  /// Returns the last error in a log with lines of all levels, or else the last line.
+  ///
+  /// klog starts the line of an error with E or F and the date (`E0102`).
+  package static func lastError(in log: [String]) -> String? {
+    let words: [String] = ["rror:", "unknown flag", "level=fatal", "level=error"]
+    let errors: [String] = log.filter { line in
+      line.starts(with: /[EF][0-9]{4}/) || words.contains { line.contains($0) }
+    }
+    return essence(of: errors).last ?? log.last
+  }
+
   /// Returns the final errors before the unit's last exit and after it, without duplicates.
   static func essence(of lines: [String]) -> [String] {
     func isExit(_ line: String) -> Bool { line.hasPrefix("(exit)") }

@@ -1,17 +1,19 @@
 // SPDX-License-Identifier: Apache-2.0
 
 /// A kubelet evicts pods, and accepts no new pods.
-enum NodePressure: HostRule {
+package enum NodePressure: HostRule {
   static let name = "node-pressure"
   static let memoryRemedy =
     "give the host more memory, or limit the processes that `ps aux --sort=-rss | head` shows there"
 
-  /// The remedies, keyed by the kubelet's conditions.
-  static let remedies = [
-    "MemoryPressure": memoryRemedy,
-    "DiskPressure": "free space on the disks of the kubelet and the container runtime",
-    "PIDPressure":
-      "stop the processes that `ps -eo nlwp,comm --sort=-nlwp | head` shows on the host",
+  /// What a node is short of, and the remedy, keyed by the kubelet's conditions.
+  package static let kinds: [String: (resource: String, remedy: String)] = [
+    "MemoryPressure": ("memory", memoryRemedy),
+    "DiskPressure": ("disk", "free space on the disks of the kubelet and the container runtime"),
+    "PIDPressure": (
+      "process ids",
+      "stop the processes that `ps -eo nlwp,comm --sort=-nlwp | head` shows on the host"
+    ),
   ]
 
   static func findings(on host: HostEvidence, _ sample: HostSample, in evidence: Evidence)
@@ -25,7 +27,7 @@ enum NodePressure: HostRule {
         "its node has \(condition), and evicts pods",
         evidence: [message],
         remedies: [
-          remedies[condition],
+          kinds[condition]?.remedy,
           "if you already did, wait: the kubelet keeps the condition for five minutes",
         ]
       )

@@ -1,11 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Values
-
 /// Why a runtime could not pull an image, without the prefixes that each component adds.
-struct PullError: Sendable, Equatable {
+package struct PullError: Sendable, Equatable {
   /// `dial tcp 192.0.2.1:443: connect: connection refused`.
-  let reason: String
+  package let reason: String
 
   /// The prefixes of containerd, CRI-O, Docker and the kubelet.
   private static let prefixes = [
@@ -14,7 +12,7 @@ struct PullError: Sendable, Equatable {
     "Error response from daemon: ",
   ]
 
-  init(_ message: String) {
+  package init(_ message: String) {
     var rest = message[...]
     while let prefix = Self.prefixes.first(where: rest.hasPrefix) {
       rest = rest.dropFirst(prefix.count)
@@ -27,13 +25,33 @@ struct PullError: Sendable, Equatable {
     reason = TerminalText.escape(String(rest))
   }
 
-  enum Cause {
+  /// Returns the image if a line of the kubelet or the runtime reports a failed pull.
+  package static func image(inLog line: String) -> String? {
+    let isFault =
+      line.contains("ailed to pull") || line.contains("ErrImagePull")
+      || line.contains("ImagePullBackOff") || line.contains("failed to get sandbox image")
+      || line.contains("PullImage") && line.contains("failed")
+    guard isFault else { return nil }
+    let text = line.replacing("\\", with: "")
+    let places = [
+      "get sandbox image \"", "pulling image \"", "pull image \"", "image=\"", "PullImage \"",
+      "unpack image \"", "resolve reference \"",
+    ]
+    for place in places {
+      guard let range = text.ranges(of: place).first else { continue }
+      let name = String(text[range.upperBound...].prefix { $0 != "\"" })
+      if !name.isEmpty, name.utf8.count < 256, !name.contains(" ") { return name }
+    }
+    return nil
+  }
+
+  package enum Cause {
     case throttled, blocked, login, authority, plainHTTP, missing
     /// The registry did not answer, or had an error of its own.
     case other
   }
 
-  var cause: Cause {
+  package var cause: Cause {
     // Only whole words count, because digests, ports and image names contain any text.
     let words: [Substring] = reason.lowercased().split { " ,;()".contains($0) }.map {
       $0.hasSuffix(":") ? $0.dropLast() : $0
@@ -48,7 +66,7 @@ struct PullError: Sendable, Equatable {
     return says("not found", "manifest unknown") ? .missing : .other
   }
 
-  var remedy: String {
+  package var remedy: String {
     switch cause {
     case .throttled:
       "the registry limits the rate of pulls: wait, or set a login or a mirror in spec.registries"

@@ -1,8 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Testing
-
-@testable import ClusterAPI
+import Values
 
 /// Messages of containerd 1.6 and 2.3 and of Docker 20.10.
 @Suite struct PullErrorTests {
