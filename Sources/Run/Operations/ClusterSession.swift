@@ -207,9 +207,23 @@ package struct ClusterSession: Sendable {
     return session
   }
 
-  mutating func distrust(_ hosts: Set<String>) {
-    state.distrusted = hosts
-    stateReader.state.distrusted = hosts
+  /// Returns a session that never contacts these hosts.
+  /// - Throws: `Failure` (`invalidInput`) if the spec has one of them.
+  func distrusting(_ hosts: [String]) throws -> Self {
+    if let host = cluster.listedHosts.first(where: { hosts.contains($0.name) }) {
+      throw Failure(
+        .invalidInput,
+        "the spec still has \(host.name), so the host would get the new keys",
+        remedy:
+          "remove the host from the spec, and run the same command again instead of `kubewright up`"
+      )
+    }
+    var rest: ClusterSpec = cluster
+    rest.hosts.removeAll { hosts.contains($0.name) }
+    var session: Self = rest.hosts.count == cluster.hosts.count ? self : with(rest)
+    session.state.distrusted = Set(hosts)
+    session.stateReader.state.distrusted = Set(hosts)
+    return session
   }
 
   /// Checks that `--rebuild` names only workers.

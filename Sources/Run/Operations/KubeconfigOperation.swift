@@ -28,7 +28,10 @@ package struct KubeconfigOperation: Sendable {
     kubeconfig: Sensitive, certificate: CertificateFacts?
   ) {
     let keys: PKIBundle = try await validKeys()
-    let credential = try await session.clusterSigner().credential(of: user, hours: hours)
+    let credential = try await RecordedKeys(session: session).signer().credential(
+      of: user,
+      hours: hours
+    )
     let kubeconfig = Kubeconfig.render(
       cluster: session.cluster.name,
       server: session.cluster.clientAddress.url,
@@ -43,7 +46,7 @@ package struct KubeconfigOperation: Sendable {
   ///
   /// Expired host certificates only cause a warning.
   private func validKeys() async throws -> PKIBundle {
-    let keys: PKIBundle = try await session.recordedKeys()
+    let keys: PKIBundle = try await RecordedKeys(session: session).bundle()
     if keys.authorities[.cluster]?.hasExpired == true {
       throw Failure(
         .state,
@@ -85,43 +88,10 @@ package struct KubeconfigOperation: Sendable {
     return Kubeconfig.render(
       cluster: cluster.name,
       server: cluster.clientAddress.url,
-      authority: try await session.recordedKeys().authority(.cluster),
+      authority: try await RecordedKeys(session: session).bundle().authority(.cluster),
       provider: oidc,
       providerAuthority: try files.authority(of: oidc),
       scopes: scopes
     )
-  }
-}
-
-extension ClusterSession {
-  /// Reads the keys of a cluster that exists.
-  fileprivate func recordedKeys() async throws -> PKIBundle {
-    guard cluster.manages(.keys) else {
-      throw Failure(
-        .invalidInput,
-        "Amazon EKS keeps the keys of \(cluster.name)",
-        remedy: "give people access with an EKS access entry"
-      )
-    }
-    guard try state.wasApplied || state.etcd().isFormed else {
-      throw Failure(
-        .state,
-        "no credentials for the cluster \(cluster.name)",
-        why: "\(state.path) has no record of it",
-        remedy: state.waysToGetKeys
-      )
-    }
-    if cluster.hosts(with: .controlPlane).allSatisfy({ $0.nodeIP == .unspecified }) {
-      try cluster.requireAddresses()
-    }
-    return try await stateReader.store.loadForLogin(cluster: cluster).bundle
-  }
-
-  func clusterSigner() async throws -> ClusterSigner {
-    let recorded = try await recordedKeys()
-    // The private key of a user-supplied CA is loaded only by `draft`.
-    let isUsers = cluster.pki.userAuthorities != nil && recorded.authorities[.cluster] != nil
-    let bundle = isUsers ? try await stateReader.store.draft(cluster: cluster).bundle : recorded
-    return try ClusterSigner(bundle, settings: cluster.pki)
   }
 }

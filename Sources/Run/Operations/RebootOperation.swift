@@ -25,7 +25,7 @@ package struct RebootOperation: Sendable {
   package func run(agrees: ApplyOperation.Consent) async throws -> RunLeftovers {
     try await session.exclusively(.reboot) { current in
       try await WaitInterlude {
-        await current.admitWaitingMachines(isService: isService, timeout: timeout)
+        await WaitingMachines(session: current, timeout: timeout).admit(isService: isService)
       }.during { try await run(in: current, agrees: agrees) }
     }
   }

@@ -33,7 +33,7 @@ package struct SigningOperation: Sendable {
     _ names: [String],
     confirm: ([Proposal]) async throws -> Void
   ) async throws -> [String] {
-    let signer = try await session.clusterSigner()
+    let signer = try await RecordedKeys(session: session).signer()
     let clients = try await session.stateReader.recordedControlPlane().clients
     guard let objects = try await clients.withAnyAPI({ try await $0.signingRequests() }) else {
       throw Failure(
@@ -71,7 +71,7 @@ package struct SigningOperation: Sendable {
     _ valid: [(request: SigningRequest, content: SigningRequest.Content)],
     _ invalid: [(request: SigningRequest, reason: String)]
   ) async throws -> [String] {
-    let signer: ClusterSigner = try await session.clusterSigner()
+    let signer: ClusterSigner = try await RecordedKeys(session: session).signer()
     let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
     let failures = try await clients.withAnyAPI { api in
       var failures: [Failure] = []

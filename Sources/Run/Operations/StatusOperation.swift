@@ -30,7 +30,9 @@ package struct StatusOperation: Sendable {
     if evidence.activity == .idle, evidence.api.value != nil {
       evidence.leftovers = await session.leftovers(withHosts: true)
     }
-    if evidence.api.value != nil { evidence.maintenance = try? await session.maintenanceEvidence() }
+    if evidence.api.value != nil {
+      evidence.maintenance = try? await MaintenanceEvidence.read(in: session)
+    }
     // A run that is in progress changes the plan.
     if evidence.activity == .idle { try await reader().addPlan(to: &evidence) }
     let findings = evidence.findings

@@ -84,12 +84,12 @@ import Values
   @Test func `the state is shared after the run, with the key of the plan`() async throws {
     let alice: StateDirectory = state(of: "alice")
     try await with("alice") { session in
-      let drafted: ClusterSession = try await session.draftingSharedKey(
+      let drafted: ClusterSession = try await ServiceSharing(session).draftingKey(
         passphrase: Sensitive("correct horse")
       )
-      #expect(try alice.shared() == nil && drafted.sharingWarnings().count == 1)
-      try await drafted.shareWithDraftedKey()
-      #expect(try alice.shared()?.version == 1 && drafted.sharingWarnings().isEmpty)
+      #expect(try alice.shared() == nil && ServiceSharing(drafted).warnings().count == 1)
+      try await ServiceSharing(drafted).shareWithDraftedKey()
+      #expect(try alice.shared()?.version == 1 && ServiceSharing(drafted).warnings().isEmpty)
       #expect(try alice.sharedKey() == drafted.stateReader.draftedSharedKey)
     }
   }
@@ -99,7 +99,7 @@ import Values
   {
     try await shareWithNewKey()
     let isDrafted: Bool = try await with(name) {
-      try await $0.draftingSharedKey(passphrase: unasked()).hasDraftedSharedKey
+      try await ServiceSharing(ServiceSharing($0).draftingKey(passphrase: unasked())).hasDraftedKey
     }
     #expect(!isDrafted)
   }

@@ -58,7 +58,7 @@ struct UpCommand: ConsoleCommand {
     let saved = try planFile.map { (file: $0, plan: try SavedPlan(file: $0)) }
     try await arguments.spec.session(console, locking: lock, showsWarnings: true, isUp: true) {
       try await $0.exclusively(.up) {
-        try await run(saved, $0.draftingSharedKey(passphrase: passphrase.new()), console)
+        try await run(saved, ServiceSharing($0).draftingKey(passphrase: passphrase.new()), console)
       }
     }
   }
@@ -93,7 +93,7 @@ struct UpCommand: ConsoleCommand {
     { failure = error }
     let late: OpenGroupOperation = OpenGroupOperation(current, timeout: arguments.spec.healthLimit)
     // A run that has just shared the state has no lock on the servers; the service takes over.
-    if saved == nil, early == nil, !current.hasDraftedSharedKey, late.isReady {
+    if saved == nil, early == nil, !ServiceSharing(current).hasDraftedKey, late.isReady {
       try await changeMembers(late, console)
     }
     if let failure { throw failure }
@@ -151,11 +151,11 @@ struct UpCommand: ConsoleCommand {
     } catch {
       // One failing chart must not keep the service from its work.
       if (try? session.state.read())?.agreedSpec == session.specText {
-        try? await session.shareWithDraftedKey()
+        try? await ServiceSharing(session).shareWithDraftedKey()
       }
       throw error
     }
-    if case .declined = outcome {} else { try await session.shareWithDraftedKey() }
+    if case .declined = outcome {} else { try await ServiceSharing(session).shareWithDraftedKey() }
     try await outcome.report(output, console)
     guard case .applied(let plan, _, _) = outcome else { return }
     if !plan.credentials.isEmpty,

@@ -92,14 +92,15 @@ struct SpecHistory {
       "\($0.key) is trusted on first use; its SSH host key is \($0.value)"
     }
     let record = try session.state.read()
-    plan.warnings += try session.patchWarnings(record) + session.sharingWarnings()
+    let maintenance = MaintenanceWarnings(session: session, record: record)
+    plan.warnings += try maintenance.ofPatch + ServiceSharing(session).warnings()
     plan.warnings += session.cluster.keptDefaultWarnings
     guard record.agreedSpec != session.specText else { return plan }
     let before: ClusterSpec? = try record.appliedSpec()
     if !plan.isFirst, let before {
       plan.warnings += DeferredChanges.warnings(from: before, to: session.cluster)
     }
-    plan.warnings += session.maintenanceWarnings(after: before, record)
+    plan.warnings += maintenance.ofEdits(after: before)
     let isCurrent: Bool = Self.onlyRemovesHosts(session.specText ?? "", from: before)
     guard
       let warning = current.warning(of: plan, in: record.replacedSpecs ?? [], isCurrent: isCurrent)

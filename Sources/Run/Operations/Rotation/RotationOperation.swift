@@ -168,7 +168,8 @@ package struct RotationOperation: Sendable {
       removed = removed.filter { $0 == .tokens && phase == .none }
     case .certificates: (phase, removed) = (.none, [])
     case .revocation(let hosts, let includesOperator):
-      let revocation = try await session.revocation(of: hosts, includesOperator: includesOperator)
+      let revocation = try await RevocationReader(session: session)
+        .revocation(of: hosts, includesOperator: includesOperator)
       return try await observing(RotationPlan(revocation, of: session.cluster), for: .up)
     }
     let plan = RotationPlan(

@@ -89,6 +89,19 @@ extension ClusterSession {
     return try outcome.get()
   }
 
+  /// Runs an operation that nobody reviews, if this session still has the spec that was applied last.
+  package func withAppliedSpec<Value: Sendable>(
+    _ operation: OperationKind,
+    _ body: (ClusterSession) async throws -> Value
+  ) async throws -> Value {
+    try await exclusively(operation) { current in
+      guard try current.state.read().agreedSpec == specText else {
+        throw Failure(.locked, "another spec was applied in the meantime")
+      }
+      return try await body(current)
+    }
+  }
+
   /// Checks that no other run has applied a spec while this session waited for the locks.
   private func requireSameSpec(as locked: ClusterSession) throws {
     guard ![agreedSpec, specText].contains(try locked.state.read().agreedSpec) else { return }
@@ -188,4 +201,9 @@ extension ClusterSession {
       )
     }
   }
+}
+
+extension Failure {
+  /// The error for a decision that another run has overtaken before this run had the lock.
+  static let overtaken: Failure = Failure(.locked, "the cluster has changed in the meantime")
 }

@@ -10,37 +10,45 @@ package import Values
 ///
 /// The plan needs the key of the shared state, but a new cluster has no state to share before the
 /// run. So the key is drafted first, and recorded after the run.
-extension ClusterSession {
+package struct ServiceSharing: Sendable {
+  private let session: ClusterSession
+
+  package init(_ session: ClusterSession) { self.session = session }
+
+  private var state: StateDirectory { session.state }
+
   /// Whether the service waits for `up` to share the state.
-  var awaitsSharing: Bool {
-    get throws { try cluster.maintenance.sharesState && state.shared() == nil }
+  private var awaitsSharing: Bool {
+    get throws { try session.cluster.maintenance.sharesState && state.shared() == nil }
   }
 
   /// Returns a session whose plans have the key for `passphrase`, if `up` has to share the state.
-  package func draftingSharedKey(passphrase: @autoclosure () throws -> Sensitive) async throws
-    -> Self
+  package func draftingKey(passphrase: @autoclosure () throws -> Sensitive) async throws
+    -> ClusterSession
   {
-    guard try awaitsSharing else { return self }
+    guard try awaitsSharing else { return session }
     // If others share a state already, the run stops with the advice to pull it.
-    let newest: Int = (try? await StateServers(self).versions().values.max()) ?? 0
-    guard try newest <= state.sharedVersion() else { return self }
-    await events(.note("maintenance.service needs shared state, which a passphrase protects"))
+    let newest: Int = (try? await StateServers(session).versions().values.max()) ?? 0
+    guard try newest <= state.sharedVersion() else { return session }
+    await session.events(
+      .note("maintenance.service needs shared state, which a passphrase protects")
+    )
     let key: Data = try JSONEncoder().encode(EncryptedFile.Key(passphrase: passphrase()))
-    return drafting(sharedKey: StateDirectory.canonical(sharedKey: Array(key)))
+    return session.drafting(sharedKey: StateDirectory.canonical(sharedKey: Array(key)))
   }
 
-  /// Whether `draftingSharedKey` has made a key.
-  package var hasDraftedSharedKey: Bool { stateReader.draftedSharedKey != nil }
+  /// Whether `draftingKey` has made a key.
+  package var hasDraftedKey: Bool { session.stateReader.draftedSharedKey != nil }
 
   /// Shares the state with the drafted key, if there is one.
   package func shareWithDraftedKey() async throws {
-    guard let key = stateReader.draftedSharedKey else { return }
-    try await SharedState(self).share { Data(key.reveal()) }
-    await events(.note("others can now run `kubewright state pull` with the passphrase"))
+    guard let key = session.stateReader.draftedSharedKey else { return }
+    try await SharedState(session).share { Data(key.reveal()) }
+    await session.events(.note("others can now run `kubewright state pull` with the passphrase"))
   }
 
   /// Returns the warning for each plan until the state is shared.
-  func sharingWarnings() throws -> [String] {
+  func warnings() throws -> [String] {
     guard try awaitsSharing else { return [] }
     return [
       "maintenance.service needs shared state: `kubewright up` shares the state at its end, "

@@ -8,12 +8,18 @@ import Planner
 import Spec
 import Values
 
-extension ClusterSession {
+/// Reads what a revocation has to replace.
+struct RevocationReader: Sendable {
+  let session: ClusterSession
+
+  private var cluster: ClusterSpec { session.cluster }
+  private var state: StateDirectory { session.state }
+
   /// Plans a revocation from the recorded roles of the hosts, without contacting those hosts.
   /// - Throws: `Failure` for an unknown host, and if the keys cannot be replaced now.
   func revocation(of hosts: [String], includesOperator: Bool) async throws -> Revocation {
     let record: StateRecord = try state.read()
-    let store: any CredentialStore = stateReader.store
+    let store: any CredentialStore = session.stateReader.store
     let expired: [AuthorityName] =
       try store.expiredAuthorities(isReplaced: false) + store.expiredAuthorities(isReplaced: true)
     if let name = expired.first {
@@ -51,7 +57,8 @@ extension ClusterSession {
     }
     if isShared, revocation.record.includesOperator, !hasService {
       // An API that does not answer must not keep the revocation from starting.
-      revocation.hasOtherService = (try? await maintenanceEvidence())?.silentSeconds != nil
+      revocation.hasOtherService =
+        (try? await MaintenanceEvidence.read(in: session))?.silentSeconds != nil
     }
     revocation.members = await membersByAge().filter { !revocation.record.hosts.contains($0.name) }
       .map { "\($0.name) (\($0.joined.map { "joined \($0)" } ?? "unknown time"))" }
@@ -62,7 +69,7 @@ extension ClusterSession {
   private func membersByAge() async -> [(name: String, joined: Timestamp?)] {
     guard !cluster.members.isEmpty else { return [] }
     let nodes: [String: MemberNode]? =
-      try? await OpenGroupClient(stateReader.recordedControlPlane().clients).nodes()
+      try? await OpenGroupClient(session.stateReader.recordedControlPlane().clients).nodes()
     return cluster.members.map { (name: $0.name, joined: nodes?[$0.name]?.created) }
       .sorted { $0.joined?.seconds ?? .max > $1.joined?.seconds ?? .max }
   }
@@ -72,7 +79,7 @@ extension ClusterSession {
     if let roles = record.hosts.first(where: { $0.name == name })?.roles ?? removed[name]?.roles {
       return record.etcd.initialClusters[name] == nil ? roles : roles + [.etcd]
     }
-    let clients: ClusterClients = try await stateReader.recordedControlPlane().clients
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
     // A node without a record may have had any role.
     if try await clients.nodes([name]).count == 1 { return Role.allCases }
     let known: [String] = Set(record.hosts.map(\.name) + removed.keys).sorted()
@@ -82,24 +89,6 @@ extension ClusterSession {
       why: "it knows \(NameList.of(known))",
       remedy: "correct the name; or run `kubewright revoke --operator`, which replaces all keys"
     )
-  }
-
-  /// Returns a session that never contacts these hosts.
-  /// - Throws: `Failure` (`invalidInput`) if the spec has one of them.
-  func distrusting(_ hosts: [String]) throws -> Self {
-    if let host = cluster.listedHosts.first(where: { hosts.contains($0.name) }) {
-      throw Failure(
-        .invalidInput,
-        "the spec still has \(host.name), so the host would get the new keys",
-        remedy:
-          "remove the host from the spec, and run the same command again instead of `kubewright up`"
-      )
-    }
-    var rest: ClusterSpec = cluster
-    rest.hosts.removeAll { hosts.contains($0.name) }
-    var session: Self = rest.hosts.count == cluster.hosts.count ? self : with(rest)
-    session.distrust(Set(hosts))
-    return session
   }
 }
 
