@@ -188,8 +188,8 @@ final class SimulatedCredentials: CredentialStore {
   private static func bundle(_ state: State, at now: Int) -> PKIBundle {
     func certificate(_ number: Int) -> String {
       let end = state.ends[number, default: .max]
-      return SimulatedCertificates.text(signer: number, expiry: end, name: "CA")
-        + "-----END CERTIFICATE-----\n"
+      let text = SimulatedCertificates.text(signer: number, expiry: end, name: "CA")
+      return "-----BEGIN CERTIFICATE-----\n\(text)-----END CERTIFICATE-----\n"
     }
     // Servers write with the first key, and read with all.
     let keys = state.keyRotation == .trusted ? state.keys : state.keys.reversed()

@@ -58,7 +58,7 @@ package enum AtomicFile {
         try check(rename(temporary(path), path))
       }
       guard isSynced else { return }
-      for directory in Set(files.map { Disk.directory(of: $0.path) }) { try Disk.flush(directory) }
+      for directory in Set(files.map(\.path.parentDirectory)) { try Disk.flush(directory) }
     } catch {
       for file in files { unlink(temporary(file.path)) }
       throw Failure(

@@ -23,13 +23,13 @@ package enum Disk {
   package static func settle(_ source: String, at target: String) throws {
     try flushContent(of: source)
     guard rename(source, target) == 0 else { throw Errno(rawValue: errno) }
-    try flush(directory(of: target))
+    try flush(target.parentDirectory)
   }
 
   /// Waits until a new file or tree would survive a power cut.
   package static func settle(_ path: String) throws {
     try flushContent(of: path)
-    try flush(directory(of: path))
+    try flush(path.parentDirectory)
   }
 
   private static func flushContent(of path: String) throws {
@@ -56,10 +56,5 @@ package enum Disk {
       // Some file systems cannot sync directories.
       if fsync(descriptor.rawValue) != 0, errno != EINVAL { throw Errno(rawValue: errno) }
     }
-  }
-
-  static func directory(of path: String) -> String {
-    guard let slash = path.lastIndex(of: "/") else { return "." }
-    return slash == path.startIndex ? "/" : String(path[..<slash])
   }
 }

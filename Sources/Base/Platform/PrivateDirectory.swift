@@ -39,7 +39,7 @@ package final class PrivateDirectory: Sendable {
   /// Deletes the directory and its contents.
   deinit {
     // ssh may delete its own files at this moment, so a missing file is not an error.
-    for name in (try? FileManager.default.contentsOfDirectory(atPath: path)) ?? [] {
+    for name in Files.names(in: path) {
       try? FileManager.default.removeItem(atPath: "\(path)/\(name)")
     }
     rmdir(path)

@@ -70,8 +70,8 @@ package final class RunDirectory: Sendable {
 
   /// Removes the directories in `base` whose processes were killed.
   package static func removeAbandoned(in base: String) {
-    let names = (try? FileManager.default.contentsOfDirectory(atPath: base)) ?? []
-    for name in names where name.hasPrefix(prefix) && name.utf8.count == prefix.utf8.count + 6 {
+    for name in Files.names(in: base)
+    where name.hasPrefix(prefix) && name.utf8.count == prefix.utf8.count + 6 {
       let directory = "\(base)/\(name)"
       var status = stat()
       // In another user's directory, the lock could be a symlink to any file.

@@ -38,9 +38,7 @@ struct SOPS {
   }
 
   private func run(on text: String) throws -> Sensitive {
-    let places = (Self.environment["PATH"] ?? "").split(separator: ":").map { "\($0)/sops" }
-    guard let binary = places.first(where: { PathKind(at: $0) == .file && access($0, X_OK) == 0 })
-    else {
+    guard let binary = Files.executable("sops", in: Self.environment["PATH"] ?? "") else {
       throw failure(
         "it is encrypted with SOPS, and sops is not in PATH",
         remedy: "install sops: https://getsops.io"

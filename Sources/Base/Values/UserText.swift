@@ -20,14 +20,9 @@ package enum UserText {
     let units = (1..<bytes.count / 2).lazy.map {
       UInt16(bytes[2 * $0 + high]) << 8 | UInt16(bytes[2 * $0 + low])
     }
-    var text: [UInt8] = []
-    text.reserveCapacity(bytes.count / 2)
-    _ = transcode(units.makeIterator(), from: UTF16.self, to: UTF8.self, stoppingOnError: false) {
-      text.append($0)
-    }
-    // A truncated final character is corruption, like any other invalid sequence.
-    if !bytes.count.isMultiple(of: 2) { text += "\u{FFFD}".utf8 }
-    return text
+    // `String(data:encoding:)` would drop a truncated last character, and fail for other damage.
+    let damage: String = bytes.count.isMultiple(of: 2) ? "" : "\u{FFFD}"
+    return Array((String(decoding: units, as: UTF16.self) + damage).utf8)
   }
 
   /// Returns the text, with U+FFFD in the place of invalid bytes.

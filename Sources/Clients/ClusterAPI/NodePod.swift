@@ -192,23 +192,11 @@ package struct NodeResources: Sendable, Equatable {
   }
 
   /// Reads a quantity: `100m`, `1.5`, `64Mi`, `1e3`.
-  ///
-  /// Source: apimachinery/pkg/api/resource/quantity.go of Kubernetes.
   package static func number(_ value: JSONValue?) -> Double? {
     if case .number(let number) = value { return number }
     if let integer = value?.integer { return Double(integer) }
-    guard let text = value?.string else { return nil }
-    let digits = text.prefix { $0.isNumber || ".+-".contains($0) }
-    let suffix = String(text.dropFirst(digits.count))
-    guard let number = Double(digits) else { return nil }
-    if let factor = factors[suffix] { return number * factor }
-    return Double(text)
+    return value?.string.flatMap(GoSyntax.quantity)
   }
-
-  private static let factors: [String: Double] = [
-    "": 1, "n": 1e-9, "u": 1e-6, "m": 1e-3, "k": 1e3, "M": 1e6, "G": 1e9, "T": 1e12, "P": 1e15,
-    "Ki": 0x1p10, "Mi": 0x1p20, "Gi": 0x1p30, "Ti": 0x1p40, "Pi": 0x1p50,
-  ]
 
   package static func + (left: Self, right: Self) -> Self {
     var sum = left

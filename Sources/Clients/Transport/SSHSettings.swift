@@ -42,7 +42,7 @@ struct SSHSettings: Sendable {
 
   /// The operator's known_hosts files; ssh adds keys to the first.
   var knownHostsFiles: [String] {
-    let home: String = ProcessInfo.processInfo.environment["HOME"] ?? "/root"
+    let home: String = Files.home
     // ssh does not quote the paths, which may have spaces. Old releases do not expand `~`.
     let list: String = " \(values["userknownhostsfile"] ?? "none")"
     let paths: String = list.replacing(" ~/", with: " \(home)/").replacing(" /", with: "\n/")

@@ -74,13 +74,10 @@ struct SpecDraft {
   /// Sets a Go duration, such as `8760h0m0s`, as a number of units of `unit` seconds.
   mutating func set(_ path: SpecPath, duration source: Source?, unit: Int) {
     leaveOut(source, "spec.\(path) needs a whole number")
-    guard let match = source?.text?.wholeMatch(of: /(?:(\d{1,9})h)?(?:(\d{1,9})m)?(?:(\d{1,9})s)?/)
+    guard let seconds = source?.text.flatMap(GoSyntax.seconds), seconds >= 0,
+      let count = Int(exactly: seconds / Double(unit))
     else { return }
-    var seconds = 0
-    for part in [match.output.1, match.output.2, match.output.3] {
-      seconds = seconds * 60 + (Int(part ?? "") ?? 0)
-    }
-    if seconds % unit == 0 { set(path, .integer(seconds / unit), from: source) }
+    set(path, .integer(count), from: source)
   }
 
   /// Returns a number or a Boolean without quotes, if that does not change its text.

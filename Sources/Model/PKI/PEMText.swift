@@ -4,11 +4,13 @@ import Values
 
 /// Prepares PEM for its strict parser.
 package enum PEMText {
-  /// Returns each block with this label, unparsed.
+  /// Returns each complete block with this label, unparsed, and without the text around it.
   package static func blocks(_ label: String, in text: String) -> [String] {
-    let end: String = "-----END \(label)-----\n"
-    return text.split(separator: end, omittingEmptySubsequences: false).dropLast()
-      .map { String($0) + end }
+    let end: String = "-----END \(label)-----"
+    return text.split(separator: end, omittingEmptySubsequences: false).dropLast().compactMap {
+      part in
+      part.firstRange(of: "-----BEGIN \(label)-----").map { "\(part[$0.lowerBound...])\(end)\n" }
+    }
   }
 
   /// Returns the text without editing and pasting artifacts: whitespace, empty lines, other line

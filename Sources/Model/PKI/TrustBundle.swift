@@ -8,13 +8,7 @@ package struct TrustBundle: Sendable, Equatable {
   package let certificates: Set<String>
 
   package init(_ text: String) {
-    let begin: String = "-----BEGIN CERTIFICATE-----"
-    let end: String = "-----END CERTIFICATE-----"
-    certificates = Set(
-      text.split(separator: end).compactMap { part in
-        part.firstRange(of: begin).map { part[$0.lowerBound...] + end + "\n" }
-      }
-    )
+    certificates = Set(PEMText.blocks("CERTIFICATE", in: text))
   }
 
   package init(_ bytes: [UInt8]) {

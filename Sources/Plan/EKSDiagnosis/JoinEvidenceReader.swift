@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Essentials
 import Values
 
 extension JoinEvidence {
@@ -152,17 +151,19 @@ private struct JoinEvidenceReader {
       status: words.count > 2 ? Int(words[2]) ?? 0 : 0
     )
     let body = words.count > 3 ? text(words[3]) : ""
-    guard let object = try? JSONDecoder().decode(NodeOrStatus.self, from: Data(body.utf8)) else {
+    guard let object = JSONValue.parse(Array(body.utf8)), case .object = object else {
       answer.message = line(body)
       return answer
     }
-    answer.message = line(object.message ?? "")
-    answer.conditions = (object.node?.conditions ?? []).prefix(listLimit).map {
-      .init(
-        type: line($0.type ?? ""),
-        status: line($0.status ?? ""),
-        reason: line($0.reason ?? ""),
-        message: line($0.message ?? "")
+    answer.message = line(object["message"]?.string ?? "")
+    answer.conditions = (object["status"]?["conditions"]?.array ?? []).prefix(listLimit).map {
+      item in
+      func field(_ name: String) -> String { line(item[name]?.string ?? "") }
+      return .init(
+        type: field("type"),
+        status: field("status"),
+        reason: field("reason"),
+        message: field("message")
       )
     }
     return answer
@@ -177,10 +178,11 @@ private struct JoinEvidenceReader {
     body: String
   ) -> JoinEvidence.Identity {
     var identity = JoinEvidence.Identity(exitCode: exitCode, status: status)
-    if let answer = try? JSONDecoder().decode(STSResponse.self, from: Data(body.utf8)) {
-      identity.arn = (answer.response?.result.arn).flatMap { CallerARN($0) }
-      identity.code = line(answer.error?.code ?? "")
-      identity.message = line(answer.error?.message ?? "")
+    if let answer = JSONValue.parse(Array(body.utf8)), case .object = answer {
+      let result: JSONValue? = answer["GetCallerIdentityResponse"]?["GetCallerIdentityResult"]
+      identity.arn = result?["Arn"]?.string.flatMap { CallerARN($0) }
+      identity.code = line(answer["Error"]?["Code"]?.string ?? "")
+      identity.message = line(answer["Error"]?["Message"]?.string ?? "")
     } else {
       identity.arn = element("Arn", of: body).flatMap { CallerARN($0) }
       identity.code = line(element("Code", of: body) ?? jsonMember("Code", of: body) ?? "")
@@ -200,61 +202,5 @@ private struct JoinEvidenceReader {
     guard let start = body.ranges(of: "\"\(name)\":").first else { return nil }
     let rest = body[start.upperBound...].drop { $0 != "\"" }.dropFirst()
     return String(rest.prefix { $0 != "\"" })
-  }
-}
-
-/// A Node, or the Status object of an error.
-private struct NodeOrStatus: Decodable {
-  struct Node: Decodable {
-    let conditions: [Condition]?
-  }
-  struct Condition: Decodable {
-    let type: String?
-    let status: String?
-    let reason: String?
-    let message: String?
-  }
-  let message: String?
-  let node: Node?
-
-  private enum CodingKeys: String, CodingKey {
-    case message
-    case node = "status"
-  }
-
-  init(from decoder: any Decoder) throws {
-    let container = try decoder.container(keyedBy: CodingKeys.self)
-    message = try container.decodeIfPresent(String.self, forKey: .message)
-    // In a Status object, this member is the text "Failure".
-    node = try? container.decodeIfPresent(Node.self, forKey: .node)
-  }
-}
-
-private struct STSResponse: Decodable {
-  struct Response: Decodable {
-    let result: Result
-    private enum CodingKeys: String, CodingKey {
-      case result = "GetCallerIdentityResult"
-    }
-  }
-  struct Result: Decodable {
-    let arn: String
-    private enum CodingKeys: String, CodingKey {
-      case arn = "Arn"
-    }
-  }
-  struct Fault: Decodable {
-    let code: String?
-    let message: String?
-    private enum CodingKeys: String, CodingKey {
-      case code = "Code"
-      case message = "Message"
-    }
-  }
-  let response: Response?
-  let error: Fault?
-  private enum CodingKeys: String, CodingKey {
-    case response = "GetCallerIdentityResponse"
-    case error = "Error"
   }
 }

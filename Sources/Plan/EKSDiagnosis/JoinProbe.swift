@@ -88,7 +88,7 @@ package struct JoinProbe: Sendable, Equatable {
       authority=\(Shell.quote(authorityPath))
       cluster=\(Shell.quote(cluster))
       credential_service=\(Shell.quote(credentialService ?? ""))
-      node=\(Shell.quote(Self.pathSegment(nodeName)))
+      node=\(Shell.quote(nodeName.percentEncoded))
       nowhere=\(Self.nowhere)
       cni=\(Shell.quote(cniDirectory))
       kubelet=\(Shell.quote(kubeletUnit))
@@ -121,15 +121,6 @@ package struct JoinProbe: Sendable, Equatable {
     return text.utf8.allSatisfy {
       (65...90).contains($0) || (97...122).contains($0) || (48...57).contains($0) || $0 == 95
     }
-  }
-
-  private static func pathSegment(_ text: String) -> String {
-    text.utf8.map { byte in
-      let isPlain =
-        (65...90).contains(byte) || (97...122).contains(byte) || (48...57).contains(byte)
-        || "-._~".utf8.contains(byte)
-      return isPlain ? String(UnicodeScalar(byte)) : "%" + Hex.encode([byte])
-    }.joined()
   }
 }
 

@@ -40,19 +40,7 @@ package struct KubeconfigFile: Sendable {
     let entries = entries(all, own)
     let name = entries.present(name) ?? entries.free(name)
     let text = try Self.text(of: merged(all, own, name: name), path: file, remedy: remedy)
-    do {
-      try FileManager.default.createDirectory(
-        atPath: directory(of: file),
-        withIntermediateDirectories: true
-      )
-    } catch {
-      throw Failure(
-        .state,
-        "cannot create the directory \(directory(of: file))",
-        why: Failure.reason(of: error),
-        remedy: "correct the permissions of its parent directory"
-      )
-    }
+    try Files.makeDirectory(file.parentDirectory)
     try AtomicFile.write(Array(text.utf8), to: file)
     return name
   }
@@ -112,10 +100,6 @@ package struct KubeconfigFile: Sendable {
         remedy: "correct its permissions, or set KUBECONFIG to another file"
       )
     }
-  }
-
-  private func directory(of path: String) -> String {
-    String(path[..<(path.lastIndex(of: "/") ?? path.startIndex)])
   }
 
   /// Returns the kubeconfig `present` with the cluster of `new` added.

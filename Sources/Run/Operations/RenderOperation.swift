@@ -117,16 +117,7 @@ package struct RenderOperation: Sendable {
 
   private func write(_ bytes: [UInt8], to name: String, mode: FileMode) throws -> String {
     let path = "\(directory)/\(name)"
-    let parent = String(path[..<(path.lastIndex(of: "/") ?? path.endIndex)])
-    do {
-      try FileManager.default.createDirectory(
-        atPath: parent,
-        withIntermediateDirectories: true,
-        attributes: [.posixPermissions: 0o700]
-      )
-    } catch {
-      throw Failure(.state, "cannot create \(parent)", why: Failure.reason(of: error))
-    }
+    try Files.makeDirectory(path.parentDirectory, isPrivate: true)
     try AtomicFile.write(bytes, to: path, mode: mode, isSynced: false)
     return path
   }

@@ -21,11 +21,7 @@ struct BundleDirectory: Sendable {
 
   func add(_ text: String, as file: String) throws {
     let path = "\(directory.path)/\(name)/\(file)"
-    // Any error is reported when the file is written.
-    try? FileManager.default.createDirectory(
-      at: URL(filePath: path).deletingLastPathComponent(),
-      withIntermediateDirectories: true
-    )
+    try Files.makeDirectory(path.parentDirectory)
     // People will view these files in a terminal.
     let safe = TerminalText.escape(redactor.redact(text), keepingLines: true)
     try AtomicFile.write(Array(safe.utf8), to: path, isSynced: false)

@@ -20,7 +20,7 @@ package enum LabelSelection {
       checks.append(
         try await Check.run("node", "\(node) by label \(key)=\(value)", retries: retries) {
           let nodes = try await list(
-            "/api/v1/nodes?labelSelector=\(query("\(key)=\(value)"))"
+            "/api/v1/nodes?labelSelector=" + "\(key)=\(value)".percentEncoded
           ).map(NodeStatus.init)
           guard let found = nodes.first(where: { $0.name == node }) else {
             throw CheckFailure("is not among the \(nodes.count) nodes with that label")
@@ -33,10 +33,5 @@ package enum LabelSelection {
       )
     }
     return checks
-  }
-
-  /// Percent-encodes `/` and `=`; the other characters of labels are allowed in queries.
-  private static func query(_ text: String) -> String {
-    text.replacing("/", with: "%2F").replacing("=", with: "%3D")
   }
 }

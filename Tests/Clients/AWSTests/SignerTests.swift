@@ -29,7 +29,7 @@ import Values
       HTTPRequest(
         method,
         Endpoint(host: "\(service).us-west-2.amazonaws.com"),
-        path: path ?? "/" + segments.map { URIEncoding.encode($0) }.joined(separator: "/"),
+        path: path ?? "/" + segments.map { $0.percentEncoded }.joined(separator: "/"),
         query: query.map { .init($0[0], $0[1]) },
         headers: headers.map { .init($0[0], $0[1]) },
         body: Array(body.utf8)

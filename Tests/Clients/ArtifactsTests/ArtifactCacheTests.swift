@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Essentials
+import Platform
 import TestTraits
 import Testing
 import Values
@@ -10,11 +11,11 @@ import Values
 @Suite(.needsLinux, .needsPackages) struct ArtifactCacheTests {
   @Test func usesADirectoryInPlace() async throws {
     try await withScratchDirectory { directory in
-      try LocalFile.makeDirectory("\(directory)/amd64")
-      try LocalFile.write(binary("general"), to: "\(directory)/kubelet")
-      try LocalFile.write(binary("for amd64"), to: "\(directory)/amd64/kubelet")
-      try LocalFile.write(binary("scheduler"), to: "\(directory)/kube-scheduler")
-      try LocalFile.write(Array("an archive".utf8), to: "\(directory)/pause.tar")
+      try Files.makeDirectory("\(directory)/amd64")
+      try Files.write(binary("general"), to: "\(directory)/kubelet")
+      try Files.write(binary("for amd64"), to: "\(directory)/amd64/kubelet")
+      try Files.write(binary("scheduler"), to: "\(directory)/kube-scheduler")
+      try Files.write(Array("an archive".utf8), to: "\(directory)/pause.tar")
       try await withScratchDirectory { cache in
         let store = ArtifactStore(cache: cache)
         let found = try await store.ensure(
@@ -28,7 +29,7 @@ import Values
         #expect(found[.pause]?.digest == Digest(of: "an archive"))
         #expect(found[.busybox] == nil)
 
-        try LocalFile.write(binary("a newer one"), to: "\(directory)/amd64/kubelet")
+        try Files.write(binary("a newer one"), to: "\(directory)/amd64/kubelet")
         let again = try await store.ensure(
           request(.kubelet),
           sources: [.directory(directory)],
@@ -41,7 +42,7 @@ import Values
 
   @Test func ignoresBinariesOfAnotherArchitecture() async throws {
     try await withScratchDirectory { directory in
-      try LocalFile.write(binary("kubelet"), to: "\(directory)/kubelet")
+      try Files.write(binary("kubelet"), to: "\(directory)/kubelet")
       let failure = await #expect(throws: Failure.self) {
         try await ArtifactStore(cache: "\(directory)/cache").ensure(
           request(.kubelet, architecture: .arm64),
@@ -62,7 +63,7 @@ import Values
       try upstream.put(binary("kubelet of the mirror"), as: "kubelet")
       try upstream.put(binary("kubectl of the mirror"), as: "kubectl")
       try await withScratchDirectory { directory in
-        try LocalFile.write(binary("kubelet of the directory"), to: "\(directory)/kubelet")
+        try Files.write(binary("kubelet of the directory"), to: "\(directory)/kubelet")
         let found = try await ArtifactStore(cache: "\(directory)/cache").ensure(
           request(.kubelet, .kubectl),
           sources: [.directory(directory), .mirror(upstream.base)],
@@ -96,22 +97,22 @@ import Values
         )
         let path = try #require(first[.kubelet]).path
         switch change {
-        case .touched: try LocalFile.write(kubelet, to: path)
-        case .recordDamaged: try LocalFile.write([0xff, 0x00, 0x7b], to: "\(path).json")
+        case .touched: try Files.write(kubelet, to: path)
+        case .recordDamaged: try Files.write([0xff, 0x00, 0x7b], to: "\(path).json")
         case .recordCut:
-          try LocalFile.write(
-            Array(try LocalFile.read("\(path).json").prefix(40)),
+          try Files.write(
+            Array(try Files.read("\(path).json").prefix(40)),
             to: "\(path).json"
           )
-        case .recordGone: try LocalFile.remove("\(path).json")
+        case .recordGone: try Files.remove("\(path).json")
         case .changed:
           // The cache goes by size and time, and the kernel's clock for files ticks in milliseconds.
           let cached = try #require(FileStatus(of: path))
           repeat {
-            try LocalFile.write(binary("KUBELET"), to: path)
+            try Files.write(binary("KUBELET"), to: path)
           } while FileStatus(of: path) == cached
-        case .truncated: try LocalFile.write(Array(kubelet.prefix(30)), to: path)
-        case .gone: try LocalFile.remove(path)
+        case .truncated: try Files.write(Array(kubelet.prefix(30)), to: path)
+        case .gone: try Files.remove(path)
         }
         let asked = upstream.requests.count
         let second = try await store.ensure(
@@ -120,7 +121,7 @@ import Values
           progress: EventLog().sink
         )
         #expect(second == first)
-        #expect(try LocalFile.read(path) == kubelet)
+        #expect(try Files.read(path) == kubelet)
         #expect((upstream.requests.count > asked) == change.needsDownload)
         #expect(store.list() == [try #require(first[.kubelet])])
       }
@@ -132,7 +133,7 @@ import Values
       try upstream.put(binary("kubelet"), as: "kubelet")
       try upstream.put(binary("kubectl"), as: "kubectl")
       try await withScratchDirectory { directory in
-        try LocalFile.write(binary("scheduler"), to: "\(directory)/kube-scheduler")
+        try Files.write(binary("scheduler"), to: "\(directory)/kube-scheduler")
         let store = ArtifactStore(cache: "\(directory)/cache")
         let sources: [ArtifactSource] = [.directory(directory), .mirror(upstream.base)]
         let log = EventLog()
@@ -155,8 +156,8 @@ import Values
         #expect(unused == [try #require(all[.kubectl])])
         try await store.remove(unused, unusedSince: yesterday, progress: log.sink)
         #expect(Set(store.list().map(\.name)) == [.kubelet, .scheduler])
-        #expect(!LocalFile.exists(unused[0].path) && !LocalFile.exists("\(unused[0].path).json"))
-        #expect(LocalFile.exists("\(directory)/kube-scheduler"))
+        #expect(!Files.exists(unused[0].path) && !Files.exists("\(unused[0].path).json"))
+        #expect(Files.exists("\(directory)/kube-scheduler"))
       }
     }
   }
@@ -209,7 +210,7 @@ import Values
 
   @Test(arguments: [("/bin/sh", false), ("/bin/busybox", true)])
   func readsBinariesOfThisSystem(path: String, isStatic: Bool) throws {
-    #expect(try #require(ELFHeader(try LocalFile.read(path))).isStatic == isStatic)
+    #expect(try #require(ELFHeader(try Files.read(path))).isStatic == isStatic)
   }
 
   @Test(arguments: [

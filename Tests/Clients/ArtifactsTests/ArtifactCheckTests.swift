@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import TestTraits
 import Testing
 import Values
@@ -59,7 +60,7 @@ import Values
       )
       #expect(results[2].detail?.contains("403") == true)
       #expect(results[3].detail == "it exists, but no digest is published for it")
-      #expect(LocalFile.names(in: "\(store.cache)/partial").isEmpty)
+      #expect(Files.names(in: "\(store.cache)/partial").isEmpty)
     }
   }
 
@@ -95,7 +96,7 @@ import Values
       let store = try site.store()
       let results = try await ArtifactCheck(store).files(wanted, sources: [.published])
       #expect(results.map(\.state) == [state, state], "\(results)")
-      #expect(LocalFile.names(in: "\(store.cache)/partial").isEmpty)
+      #expect(Files.names(in: "\(store.cache)/partial").isEmpty)
     }
   }
 
@@ -142,7 +143,7 @@ import Values
         try other.put(Array(Self.index.utf8), at: "v2/b/manifests/1")
         try other.put(Array("sesame".utf8), at: "token")
         #expect(try await Self.states("r.example/team/a:1", site) == [.found, .missing])
-        #expect(other.requests.contains("/token?service=a%20b&scope=r:x:pull%2cpush"))
+        #expect(other.requests.contains("/token?service=a%20b&scope=r:x:pull%2Cpush"))
       }
     }
   }

@@ -65,7 +65,7 @@ import Values
       }
       #expect(failure?.kind == .artifact)
       #expect(failure?.what.hasSuffix(message) == true)
-      #expect(!LocalFile.exists("\(directory)/cache/apt"))
+      #expect(!Files.exists("\(directory)/cache/apt"))
     }
   }
 
@@ -86,7 +86,7 @@ import Values
         let archive: String = "\(directory)/source.tar.gz"
         let members: [String] = hasTopDirectory ? [directory, "tree"] : [tree.directory, "."]
         _ = try await Tool.output("tar", ["-czf", archive, "-C"] + members, purpose: "packing")
-        let bytes: [UInt8] = try LocalFile.read(archive)
+        let bytes: [UInt8] = try Files.read(archive)
         let path: String = "v1.12.4/kubernetes-src.tar.gz"
         try upstream.put(bytes, at: path)
         try upstream.put(Array(Digest(of: bytes).hex.utf8), at: "\(path).sha256")
@@ -103,7 +103,7 @@ import Values
         }
         #expect(failure?.what.hasSuffix("is v1.12.5, not v1.12.4") == true)
         #expect(upstream.requests.contains("/\(path)") == isPublished)
-        #expect(!LocalFile.exists("\(directory)/cache/work/source"))
+        #expect(!Files.exists("\(directory)/cache/work/source"))
       }
     }
   }
@@ -207,7 +207,7 @@ import Values
       #expect(store.list() == [hyperkube])
       #expect(hyperkube.version == "v1.16.15")
       #expect(hyperkube.architecture == architecture)
-      let bytes = try LocalFile.read(hyperkube.path)
+      let bytes = try Files.read(hyperkube.path)
       #expect(hyperkube.digest == Digest(of: bytes))
       try ELFHeader.check(hyperkube.path, is: architecture, name: .hyperkube)
       // It runs without libraries, and a 64-bit kernel also runs 32-bit binaries.
@@ -233,7 +233,7 @@ import Values
     try await withScratchDirectory { directory in
       let tree = try makeTree(in: directory, files)
       #expect(tree.mode == mode)
-      #expect(LocalFile.exists("\(tree.directoryInGoPath)/cmd/kube-apiserver"))
+      #expect(Files.exists("\(tree.directoryInGoPath)/cmd/kube-apiserver"))
     }
   }
 
@@ -264,7 +264,7 @@ import Values
       try upstream.put(binary("kubelet"), as: "kubelet", version: published)
       try await withScratchDirectory { cache in
         // With an unpacked source tree, the version is known without access to Debian's archive.
-        try LocalFile.makeDirectory("\(cache)/source/kubernetes-v1.20.2")
+        try Files.makeDirectory("\(cache)/source/kubernetes-v1.20.2")
         let found = try await ArtifactStore(cache: cache).newestAvailable(
           candidates: [KubernetesVersion(1, 35, 0), KubernetesVersion(1, 36, 2)],
           sources: [.mirror(upstream.base), .build],
@@ -277,7 +277,7 @@ import Values
 
   @Test func buildsIfTheSiteCannotBeReached() async throws {
     try await withScratchDirectory { cache in
-      try LocalFile.makeDirectory("\(cache)/source/kubernetes-v1.20.2")
+      try Files.makeDirectory("\(cache)/source/kubernetes-v1.20.2")
       let store = ArtifactStore(cache: cache)
       let unreachable = ArtifactSource.mirror("http://127.0.0.1:1")
       let candidates = [KubernetesVersion(1, 36, 2)]
@@ -304,11 +304,11 @@ import Values
 
   private func makeTree(in directory: String, _ files: [String: String]) throws -> SourceTree {
     let root = "\(directory)/tree"
-    try LocalFile.makeDirectory("\(root)/cmd/kube-apiserver")
-    try LocalFile.makeDirectory("\(root)/vendor")
+    try Files.makeDirectory("\(root)/cmd/kube-apiserver")
+    try Files.makeDirectory("\(root)/vendor")
     for (path, text) in files {
-      try LocalFile.makeDirectory("\(root)/\(path)".parentDirectory)
-      try LocalFile.write(Array(text.utf8), to: "\(root)/\(path)")
+      try Files.makeDirectory("\(root)/\(path)".parentDirectory)
+      try Files.write(Array(text.utf8), to: "\(root)/\(path)")
     }
     return try SourceTree(at: root, work: "\(directory)/work")
   }

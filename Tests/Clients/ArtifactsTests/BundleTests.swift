@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Essentials
+import Platform
 import TestSupport
 import TestTraits
 import Testing
@@ -13,7 +14,7 @@ import Values
 
   /// Writes a bundle with a binary and an image, and returns its path.
   private static func bundle(in directory: String) async throws -> String {
-    try LocalFile.write(Array("a kubelet".utf8), to: "\(directory)/kubelet")
+    try Files.write(Array("a kubelet".utf8), to: "\(directory)/kubelet")
     let artifact = StoredArtifact(
       name: .kubelet,
       version: release.description,
@@ -35,7 +36,7 @@ import Values
     let other = ArtifactStore(cache: "\(scratch.path)/other")
     let directories = try await other.opened([.bundle(path)], for: Self.release)
     guard case .directory(let directory) = directories.first else { throw Unexpected() }
-    #expect(try LocalFile.read("\(directory)/amd64/kubelet") == Array("a kubelet".utf8))
+    #expect(try Files.read("\(directory)/amd64/kubelet") == Array("a kubelet".utf8))
     let newest = try await other.newestPatch(
       of: Self.release.minor,
       sources: [.bundle(path)],
@@ -47,7 +48,7 @@ import Values
   @Test func aCutBundleIsCalledIncomplete() async throws {
     let scratch = try Scratch()
     let path = try await Self.bundle(in: scratch.path)
-    try LocalFile.write(Array(try LocalFile.read(path).prefix(520)), to: path)
+    try Files.write(Array(try Files.read(path).prefix(520)), to: path)
     let failure = await #expect(throws: Failure.self) {
       _ = try await ArtifactStore(cache: scratch.path).opened([.bundle(path)], for: Self.release)
     }
@@ -58,7 +59,7 @@ import Values
     let scratch = try Scratch()
     let path = try await Self.bundle(in: scratch.path)
     let store = ArtifactStore(cache: "\(scratch.path)/other")
-    let right = "\(path)@sha256:\(try LocalFile.digest(of: path))"
+    let right = "\(path)@sha256:\(try Files.digest(of: path))"
     #expect(try await store.opened([.bundle(right)], for: Self.release).count == 1)
     let failure = await #expect(throws: Failure.self) {
       _ = try await store.opened([.bundle("\(path)@sha256:\(Digest(of: ""))")], for: Self.release)
@@ -69,10 +70,10 @@ import Values
   @Test func aChangedBundleIsRefused() async throws {
     let scratch = try Scratch()
     let path = try await Self.bundle(in: scratch.path)
-    var bytes = try LocalFile.read(path)
+    var bytes = try Files.read(path)
     let place = try #require(Data(bytes).firstRange(of: Data("a kubelet".utf8)))
     bytes[place.lowerBound] = 66
-    try LocalFile.write(bytes, to: path)
+    try Files.write(bytes, to: path)
     let failure = await #expect(throws: Failure.self) {
       _ = try await ArtifactStore(cache: "\(scratch.path)/other")
         .opened([.bundle(path)], for: Self.release)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import TestSupport
 import TestTraits
 import Testing
@@ -26,7 +27,7 @@ import Values
   @Test(arguments: [(0, false), (19, false), (64, false), (4096, true)])
   func aTruncatedFileNamesNoRelease(size: Int, hasLoader: Bool) async throws {
     try await withScratchDirectory { directory in
-      try LocalFile.write(Array(try LocalFile.read("/bin/sh").prefix(size)), to: "\(directory)/sh")
+      try Files.write(Array(try Files.read("/bin/sh").prefix(size)), to: "\(directory)/sh")
       let linkage = ELFLinkage(ofFile: "\(directory)/sh")
       #expect((linkage != nil) == hasLoader && linkage?.glibc == nil)
     }

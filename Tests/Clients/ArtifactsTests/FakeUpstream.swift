@@ -104,13 +104,13 @@ struct FakeUpstream: Sendable {
 
   /// The requested paths so far.
   var requests: [String] {
-    let log = (try? LocalFile.read("\(root)/requests")) ?? []
+    let log = (try? Files.read("\(root)/requests")) ?? []
     return String(decoding: log, as: UTF8.self).split(separator: "\n").map(String.init)
   }
 
   func put(_ bytes: [UInt8], at path: String) throws {
-    try LocalFile.makeDirectory("\(root)/\(path)".parentDirectory)
-    try LocalFile.write(bytes, to: "\(root)/\(path)")
+    try Files.makeDirectory("\(root)/\(path)".parentDirectory)
+    try Files.write(bytes, to: "\(root)/\(path)")
   }
 
   /// Adds a Kubernetes binary and its checksum.
@@ -129,8 +129,8 @@ struct FakeUpstream: Sendable {
   func put(archive path: String, members: [String], sums: String? = nil) async throws {
     let bytes = try await withScratchDirectory { directory in
       for member in members {
-        try LocalFile.makeDirectory("\(directory)/\(member)".parentDirectory)
-        try LocalFile.write(binary(member), to: "\(directory)/\(member)")
+        try Files.makeDirectory("\(directory)/\(member)".parentDirectory)
+        try Files.write(binary(member), to: "\(directory)/\(member)")
       }
       _ = try await Tool.output(
         "tar",
@@ -138,7 +138,7 @@ struct FakeUpstream: Sendable {
         directory: directory,
         purpose: "packing"
       )
-      return try LocalFile.read("\(directory)/a")
+      return try Files.read("\(directory)/a")
     }
     try put(bytes, at: path)
     let line = "\(Digest(of: bytes))  \(path.dropFirst(path.parentDirectory.count + 1))\n"

@@ -21,11 +21,11 @@ import Values
       try site.put(Array("program".utf8), at: "darwin-arm64/helm")
       _ = try await LocalCommand(["tar", "-czf", name, "darwin-arm64"], directory: site.root)
         .outcome()
-      let digest = isIntact ? try LocalFile.digest(of: "\(site.root)/\(name)") : Digest(of: "other")
+      let digest = isIntact ? try Files.digest(of: "\(site.root)/\(name)") : Digest(of: "other")
       try site.put(Array("\(digest)\n".utf8), at: "\(name).sha256")
       let store = ArtifactStore(cache: "\(site.root)/cache")
       func fetch() async throws -> [UInt8] {
-        try LocalFile.read(
+        try Files.read(
           try await store.helm(
             for: Self.mac,
             release: release,
@@ -76,7 +76,7 @@ import Values
       return try await store.chart(archive, known: known, release: release, sources: []) { _ in
       } pull: {
         pulls += 1
-        try LocalFile.write(Array("chart".utf8), to: "\($0)/a-1.0.0.tgz")
+        try Files.write(Array("chart".utf8), to: "\($0)/a-1.0.0.tgz")
       }
     }
     #expect(try await fetch(digest: nil) == fetch(digest: Digest(of: "chart")))

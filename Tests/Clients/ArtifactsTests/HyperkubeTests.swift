@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import TestTraits
 import Testing
 import Values
@@ -30,9 +31,9 @@ import Values
   @Test(arguments: ["hyperkube", "amd64/hyperkube"])
   func aDirectoryProvidesTheComponentsThatItHasNoBinaryFor(name: String) async throws {
     try await withScratchDirectory { directory in
-      try LocalFile.makeDirectory("\(directory)/amd64")
-      try LocalFile.write(Self.hyperkube, to: "\(directory)/\(name)")
-      try LocalFile.write(binary("kubelet\0v1.15.0\0"), to: "\(directory)/kubelet")
+      try Files.makeDirectory("\(directory)/amd64")
+      try Files.write(Self.hyperkube, to: "\(directory)/\(name)")
+      try Files.write(binary("kubelet\0v1.15.0\0"), to: "\(directory)/kubelet")
       let stored = try await Self.ensure(
         Self.components,
         [.directory(directory)],
@@ -50,7 +51,7 @@ import Values
   ])
   func anUnsuitableFileIsReportedOnce(version: String, file: [UInt8], reason: String) async throws {
     try await withScratchDirectory { directory in
-      try LocalFile.write(file, to: "\(directory)/hyperkube")
+      try Files.write(file, to: "\(directory)/hyperkube")
       var request = Self.components
       request.version = try #require(KubernetesVersion(version))
       let failure = await #expect(throws: Failure.self) {
@@ -75,7 +76,7 @@ import Values
   @Test func aBuiltHyperkubeIsUsedAndBundledOnce() async throws {
     try await withScratchDirectory { directory in
       let store = ArtifactStore(cache: "\(directory)/cache")
-      try LocalFile.write(Self.hyperkube, to: "\(directory)/built")
+      try Files.write(Self.hyperkube, to: "\(directory)/built")
       let built = try store.artifactCache.put(
         "\(directory)/built",
         as: .hyperkube,
@@ -98,7 +99,7 @@ import Values
         cache: "\(directory)/b"
       )
       let kubelet = try #require(unpacked[.kubelet])
-      #expect(LocalFile.names(in: kubelet.path.parentDirectory) == ["hyperkube"])
+      #expect(Files.names(in: kubelet.path.parentDirectory) == ["hyperkube"])
       #expect(unpacked.values.map(\.digest) == Array(repeating: built.digest, count: 5))
     }
   }

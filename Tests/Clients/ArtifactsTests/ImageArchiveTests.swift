@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import TestTraits
 import Testing
 import Values
@@ -63,7 +64,7 @@ import Values
     ])
     #expect(archive.count % 512 == 0)
     try await withScratchDirectory { directory in
-      try LocalFile.write(archive, to: "\(directory)/a.tar")
+      try Files.write(archive, to: "\(directory)/a.tar")
       let listing = try await Tool.output(
         "tar",
         ["--utc", "--numeric-owner", "-tvf", "\(directory)/a.tar"],
@@ -81,7 +82,7 @@ import Values
 
   private func read(_ archive: [UInt8]) async throws -> [String] {
     try await withScratchDirectory { directory in
-      try LocalFile.write(archive, to: "\(directory)/image.tar")
+      try Files.write(archive, to: "\(directory)/image.tar")
       let text = try await Tool.output(
         "python3",
         ["-c", Self.reader, "\(directory)/image.tar"],

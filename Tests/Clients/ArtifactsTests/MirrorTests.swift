@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Artifacts
+import Platform
 import TestTraits
 import Testing
 import Values
@@ -28,14 +29,14 @@ import Values
         #expect(stored.size == kubelet.count)
         #expect(stored.version == "v1.20.2")
         #expect(stored.url == "\(upstream.base)/v1.20.2/bin/linux/amd64/kubelet")
-        #expect(try LocalFile.read(stored.path) == kubelet)
+        #expect(try Files.read(stored.path) == kubelet)
         #expect(first[.etcd]?.version == "v3.4.13")
         // A host that downloads it extracts it from the archive.
         #expect(
           first[.etcd]?.url?.hasSuffix("linux-amd64.tar.gz#etcd-v3.4.13-linux-amd64/etcd") == true
         )
-        #expect(try LocalFile.read(try #require(first[.bridge]).path) == binary("bridge"))
-        #expect(LocalFile.names(in: "\(cache)/partial").isEmpty)
+        #expect(try Files.read(try #require(first[.bridge]).path) == binary("bridge"))
+        #expect(Files.names(in: "\(cache)/partial").isEmpty)
 
         let asked = upstream.requests.count
         let second = try await store.ensure(wanted, sources: sources, progress: EventLog().sink)
@@ -86,7 +87,7 @@ import Values
         #expect(
           try await store.ensure(wanted, sources: sources, progress: EventLog().sink) == stored
         )
-        for path in paths { try LocalFile.remove(path) }
+        for path in paths { try Files.remove(path) }
         let renewed = try await store.ensure(wanted, sources: sources, progress: EventLog().sink)
         #expect(renewed[.kubelet]?.digest == Digest(of: other))
         try await store.confirm(renewed, wanted, sources: sources, progress: EventLog().sink)
@@ -105,7 +106,7 @@ import Values
           sources: sources,
           progress: EventLog().sink
         )
-        try LocalFile.remove("\(upstream.root)/v1.20.2/bin/linux/amd64/kubelet.sha256")
+        try Files.remove("\(upstream.root)/v1.20.2/bin/linux/amd64/kubelet.sha256")
         let log = EventLog()
         try await store.confirm(stored, request(.kubelet), sources: sources, progress: log.sink)
         #expect(log.notes == ["\(stored[.kubelet]?.url ?? "") no longer has a published digest"])
@@ -309,9 +310,9 @@ import Values
   private func putArchives(_ upstream: FakeUpstream, _ mark: String = "") async throws {
     try await withScratchDirectory { directory in
       let stem = "etcd-v3.4.13-linux-amd64"
-      try LocalFile.makeDirectory("\(directory)/\(stem)")
+      try Files.makeDirectory("\(directory)/\(stem)")
       for name in ["\(stem)/etcd", "\(stem)/etcdctl", "bridge", "loopback"] {
-        try LocalFile.write(
+        try Files.write(
           binary(String(name.split(separator: "/").last ?? "") + mark),
           to: "\(directory)/\(name)"
         )
@@ -324,7 +325,7 @@ import Values
           purpose: "packing"
         )
       }
-      let etcd = try LocalFile.read("\(directory)/etcd.tgz")
+      let etcd = try Files.read("\(directory)/etcd.tgz")
       let etcdPlace = "etcd-io/etcd/releases/download/v3.4.13"
       try upstream.put(etcd, at: "\(etcdPlace)/\(stem).tar.gz")
       try upstream.put(
@@ -333,7 +334,7 @@ import Values
         ),
         at: "\(etcdPlace)/SHA256SUMS"
       )
-      let plugins = try LocalFile.read("\(directory)/cni.tgz")
+      let plugins = try Files.read("\(directory)/cni.tgz")
       let file = "cni-plugins-linux-amd64-v0.8.7.tgz"
       let place = "containernetworking/plugins/releases/download/v0.8.7"
       try upstream.put(plugins, at: "\(place)/\(file)")

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import TestTraits
 import Testing
 import Values
@@ -27,8 +28,8 @@ import Values
   @Test func rejectsABinaryThatNeedsLibraries() async throws {
     try await withScratchDirectory { directory in
       let path = "\(directory)/programs/amd64/kubewright"
-      try LocalFile.makeDirectory(path.parentDirectory)
-      try LocalFile.write(binary("", isDynamic: true), to: path)
+      try Files.makeDirectory(path.parentDirectory)
+      try Files.write(binary("", isDynamic: true), to: path)
       let failure = await #expect(throws: Failure.self) { try await ensure(in: directory) }
       #expect(failure?.kind == .artifact)
       #expect(
@@ -38,19 +39,19 @@ import Values
       )
       #expect(failure?.remedy?.contains("amd64/kubewright into a directory") == true)
 
-      try LocalFile.write(binary("a static one"), to: path)
+      try Files.write(binary("a static one"), to: path)
       #expect(try await ensure(in: directory)[.kubewright]?.path == path)
 
       // The record of the previous file must not hide the new one.
-      try LocalFile.write(binary("", isDynamic: true), to: path)
+      try Files.write(binary("", isDynamic: true), to: path)
       await #expect(throws: Failure.self) { try await ensure(in: directory) }
     }
   }
 
   @Test func otherBinariesMayNeedLibraries() async throws {
     try await withScratchDirectory { directory in
-      try LocalFile.makeDirectory("\(directory)/programs")
-      try LocalFile.write(binary("", isDynamic: true), to: "\(directory)/programs/kubelet")
+      try Files.makeDirectory("\(directory)/programs")
+      try Files.write(binary("", isDynamic: true), to: "\(directory)/programs/kubelet")
       #expect(try await ensure([.kubelet], in: directory)[.kubelet] != nil)
     }
   }
@@ -58,14 +59,14 @@ import Values
   @Test func usesTheRunningBinaryIfNoDirectoryHasOne() async throws {
     try await withScratchDirectory { directory in
       let own = "\(directory)/renamed"
-      try LocalFile.write(binary("this"), to: own)
+      try Files.write(binary("this"), to: own)
       let found = try await ensure(in: directory, own: own)
       #expect(found[.kubewright]?.path == own)
       #expect(found[.kubewright]?.source == "this program")
       #expect(try await ensure(in: directory, own: own, sources: [.published]) == found)
 
-      try LocalFile.makeDirectory("\(directory)/programs")
-      try LocalFile.write(binary("the user's"), to: "\(directory)/programs/kubewright")
+      try Files.makeDirectory("\(directory)/programs")
+      try Files.write(binary("the user's"), to: "\(directory)/programs/kubewright")
       let other = try await ensure(in: directory, own: own)
       #expect(other[.kubewright]?.path == "\(directory)/programs/kubewright")
     }
@@ -74,13 +75,13 @@ import Values
   @Test func rejectsARunningBinaryThatHostsCannotRun() async throws {
     try await withScratchDirectory { directory in
       let own = "\(directory)/kubewright"
-      try LocalFile.write(binary("", isDynamic: true), to: own)
+      try Files.write(binary("", isDynamic: true), to: own)
       let dynamic = await #expect(throws: Failure.self) {
         try await ensure(in: directory, own: own)
       }
       #expect(dynamic?.why?.contains("\(own) needs Swift's libraries") == true)
 
-      try LocalFile.write(binary(""), to: own)
+      try Files.write(binary(""), to: own)
       let foreign = await #expect(throws: Failure.self) {
         try await ensure(for: .arm64, in: directory, own: own)
       }

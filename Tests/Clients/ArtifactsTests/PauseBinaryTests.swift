@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import TestSupport
 import TestTraits
 import Testing
@@ -35,7 +36,7 @@ import Values
     let machine = try await Command.run("uname", "-m").output
     let binary = PauseBinary.bytes(for: machine.hasPrefix("x86_64") ? .amd64 : .arm64)
     let path = "\(scratch.path)/pause"
-    try LocalFile.write(try #require(binary), to: path)
+    try Files.write(try #require(binary), to: path)
     try await Command.run("chmod", "+x", path)
     let result = try await Command.run("sh", "-c", Self.script, "sh", path, signal)
     #expect(result.exitCode == 0 && result.output.isEmpty, "\(result.output)\(result.error)")
@@ -56,11 +57,11 @@ import Values
     let manifest = try await Command.run("tar", "-xOf", image.path, "manifest.json").output
     #expect(manifest.contains("\"registry.k8s.io/pause:3.10.1\""))
     // A damaged file is written again.
-    try LocalFile.write([0], to: image.path)
+    try Files.write([0], to: image.path)
     #expect(try store.builtInPauseImage(for: request) == image)
-    #expect(try LocalFile.digest(of: image.path) == image.digest)
+    #expect(try Files.digest(of: image.path) == image.digest)
     let path = "\(scratch.path)/pause"
-    try LocalFile.write(try #require(PauseBinary.bytes(for: architecture)), to: path)
+    try Files.write(try #require(PauseBinary.bytes(for: architecture)), to: path)
     try ELFHeader.check(path, is: architecture, name: .pause)
     request.architecture = .arm
     #expect(try store.builtInPauseImage(for: request) == nil)

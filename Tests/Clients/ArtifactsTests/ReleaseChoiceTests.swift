@@ -24,8 +24,8 @@ import Values
 
   /// Puts a file into the cache as if `build` had made it.
   private static func build(_ name: ArtifactName, in store: ArtifactStore) throws {
-    try LocalFile.makeDirectory(store.cache)
-    try LocalFile.write(binary("built"), to: "\(store.cache)/built")
+    try Files.makeDirectory(store.cache)
+    try Files.write(binary("built"), to: "\(store.cache)/built")
     _ = try store.artifactCache.put(
       "\(store.cache)/built",
       as: name,
@@ -88,7 +88,7 @@ import Values
       #expect(try await versions() == ["v3.6.8", "v3.6.8"])
       #expect(log.notes == ["hosts get the older etcd v3.6.8: no source has \(usual)"])
       // The cache has it now.
-      try LocalFile.remove("\(upstream.root)/etcd-io")
+      try Files.remove("\(upstream.root)/etcd-io")
       #expect(try await versions() == ["v3.6.8", "v3.6.8"])
       await #expect(throws: Failure.self) { try await versions(etcd: usual) }
       try await Self.putEtcd("\(usual)", on: upstream)
@@ -140,7 +140,7 @@ import Values
         let request = Self.wanted(.flanneld, .flannelPlugin)
         let stored = try await upstream.store()
           .ensure(request, sources: [.published, .directory("\(upstream.root)/own")]) { _ in }
-        return try request.needed.compactMap { stored[$0] }.map { try LocalFile.read($0.path) }
+        return try request.needed.compactMap { stored[$0] }.map { try Files.read($0.path) }
       }
       #expect(try await contents() == [binary("flanneld"), binary("flannel-amd64")])
       try upstream.put(binary("own"), at: "own/amd64/flanneld")

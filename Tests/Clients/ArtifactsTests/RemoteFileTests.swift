@@ -29,12 +29,12 @@ import Values
       try upstream.put(Self.kubelet, as: "kubelet")
       let remote = try await Self.ensure(upstream)
       #expect(remote.digest == Digest(of: Self.kubelet) && remote.size == Self.kubelet.count)
-      #expect(!LocalFile.exists(remote.path))
+      #expect(!Files.exists(remote.path))
       let asked = upstream.requests
       #expect(try await Self.ensure(upstream) == remote && upstream.requests == asked)
 
       try await upstream.store().fetchRemote([remote.path]) { _ in }
-      #expect(try LocalFile.read(remote.path) == Self.kubelet)
+      #expect(try Files.read(remote.path) == Self.kubelet)
       #expect(try await Self.ensure(upstream, .files) == remote)
       #expect(upstream.requests == asked + ["/\(Self.path)"])
     }
@@ -44,7 +44,7 @@ import Values
     try await FakeUpstream.with { upstream in
       try upstream.put(Self.kubelet, as: "kubelet")
       try upstream.mark(Self.path, "no-range")
-      #expect(try await LocalFile.read(Self.ensure(upstream).path) == Self.kubelet)
+      #expect(try await Files.read(Self.ensure(upstream).path) == Self.kubelet)
     }
   }
 
@@ -61,7 +61,7 @@ import Values
         }
       }
       #expect(failure?.why?.contains(remote.digest.hex) == true)
-      #expect(try await Self.ensure(upstream) == remote && !LocalFile.exists(remote.path))
+      #expect(try await Self.ensure(upstream) == remote && !Files.exists(remote.path))
     }
   }
 
@@ -85,8 +85,8 @@ import Values
       try await upstream.put(archive: Self.plugins, members: ["./bridge", "./portmap"])
       let noted = try await Self.members(upstream)
       for file in noted {
-        #expect(file.isInArchive && !LocalFile.exists(file.path))
-        #expect(!LocalFile.exists(file.path + ".remote"), "earlier versions would misread it")
+        #expect(file.isInArchive && !Files.exists(file.path))
+        #expect(!Files.exists(file.path + ".remote"), "earlier versions would misread it")
       }
       let asked = upstream.requests
       for file in noted { try await upstream.store().fetchRemote([file.path]) { _ in } }
@@ -124,23 +124,23 @@ import Values
       )
       let file = "\(directory)/file"
       let store = ArtifactStore(cache: "\(directory)/cache")
-      let digest = try LocalFile.digest(of: file)
+      let digest = try Files.digest(of: file)
       let packed = try await store.packed(file, digest: digest, compressing: compressing)
       #expect(packed.isCompressed == compressing && packed.pieces.count == (compressing ? 2 : 5))
-      #expect(try packed.pieces.allSatisfy { try LocalFile.digest(of: $0.path) == $0.digest })
+      #expect(try packed.pieces.allSatisfy { try Files.digest(of: $0.path) == $0.digest })
       let join = #"cat "$@" | \#(compressing ? "gzip -d" : "cat") | cmp - "$0""#
       _ = try await Tool.output(
         "sh",
         ["-c", join, file] + packed.pieces.map(\.path),
         purpose: "cmp"
       )
-      try LocalFile.remove(file)
+      try Files.remove(file)
       #expect(try await store.packed(file, digest: digest, compressing: compressing) == packed)
       store.discard(packed)
       await #expect(throws: Failure.self) {
         try await store.packed(file, digest: digest, compressing: compressing)
       }
-      #expect(LocalFile.names(in: "\(directory)/cache/pieces").isEmpty)
+      #expect(Files.names(in: "\(directory)/cache/pieces").isEmpty)
     }
   }
 }

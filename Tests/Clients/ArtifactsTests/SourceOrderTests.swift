@@ -55,7 +55,7 @@ import Values
           path: path,
           source: "folder \(directory)"
         )
-        try LocalFile.makeDirectory(place.parentDirectory)
+        try Files.makeDirectory(place.parentDirectory)
         let status = try #require(FileStatus(of: path))
         try cache.write(ArtifactCache.Record(artifact: artifact, status: status), beside: place)
       }
@@ -95,7 +95,7 @@ import Values
     for (place, value) in fields { bytes[place] = UInt8(value) }
     let executable: [UInt8] = bytes + release.utf8
     try await withScratchDirectory { directory in
-      try LocalFile.write(executable, to: "\(directory)/etcd")
+      try Files.write(executable, to: "\(directory)/etcd")
       let found = ArtifactStore(cache: "\(directory)/cache").ready(
         request(.etcd),
         [.directory(directory)]
@@ -110,7 +110,7 @@ import Values
         )
       }
       let path: String = cache.cachedPath(.etcd, request(.etcd), .directory(directory)) + ".json"
-      let record: JSONValue = try #require(JSONValue.parse(try LocalFile.read(path)))
+      let record: JSONValue = try #require(JSONValue.parse(try Files.read(path)))
       let keys: [String] = ["artifact", "status", "releases", "etcdReleases"]
       #expect(keys.filter { record[$0] == nil } == ["releases"])
       #expect(record["artifact"]?["version"]?.string == request(.etcd).version(of: .etcd))
@@ -122,9 +122,9 @@ import Values
       let directory = "\(scratch)/source"
       let source = ArtifactSource.directory(directory)
       #expect(source.unreadDirectory == directory)
-      try LocalFile.makeDirectory(directory)
+      try Files.makeDirectory(directory)
       #expect(source.unreadDirectory == directory)
-      try LocalFile.makeDirectory("\(directory)/amd64/images")
+      try Files.makeDirectory("\(directory)/amd64/images")
       #expect(source.unreadDirectory == nil)
       #expect(symlink("\(scratch)/unmounted", "\(directory)/images") == 0)
       #expect(source.unreadDirectory == "\(directory)/images")
@@ -134,7 +134,7 @@ import Values
   @Test(arguments: [(false, "no snapshots"), (true, "`restore` needs etcdutl")])
   func saysWhatMissingToolsOfEtcdCost(hasEtcdctl: Bool, note: String) async throws {
     try await withScratchDirectory { directory in
-      if hasEtcdctl { try LocalFile.write(binary(""), to: "\(directory)/etcdctl") }
+      if hasEtcdctl { try Files.write(binary(""), to: "\(directory)/etcdctl") }
       let log = EventLog()
       _ = try await ArtifactStore(cache: "\(directory)/cache")
         .ensure(request(.etcdctl, .etcdutl), sources: [.directory(directory)], progress: log.sink)
@@ -150,7 +150,7 @@ struct EmbeddedVersionRealBinaryTests {
     let words = try await Tool.output(path, ["--version"], purpose: "asking etcd")
       .split(whereSeparator: \.isWhitespace)
     let reported = try #require(words.compactMap { KubernetesVersion(String($0)) }.first)
-    #expect(EtcdRelease(bytes: try LocalFile.read(path)).all == [reported])
+    #expect(EtcdRelease(bytes: try Files.read(path)).all == [reported])
   }
 
   @Test(arguments: ["kubelet", "kube-apiserver", "kube-proxy"])
@@ -159,6 +159,6 @@ struct EmbeddedVersionRealBinaryTests {
     let words = try await Tool.output(path, ["--version"], purpose: "asking \(name)")
       .split(whereSeparator: \.isWhitespace)
     let reported = try #require(words.last.flatMap { KubernetesVersion.reported(String($0)) })
-    #expect(EmbeddedVersion.all(in: try LocalFile.read(path)) == [reported])
+    #expect(EmbeddedVersion.all(in: try Files.read(path)) == [reported])
   }
 }

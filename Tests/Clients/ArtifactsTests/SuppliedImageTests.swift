@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import TestTraits
 import Testing
 import Values
@@ -46,7 +47,7 @@ import Values
       let path = "\(directory)/image.tar"
       // A layer before the manifest that is longer than the limit for files that are read.
       let layer = ["a-layer": String(repeating: "x", count: 5 << 20)]
-      try LocalFile.write(Self.archive(files.merging(layer) { $1 }), to: path)
+      try Files.write(Self.archive(files.merging(layer) { $1 }), to: path)
       let found = try ArchivedNames(of: path)
       #expect(found.references.map(\.description) == names)
       #expect(found.isOCILayout == isOCILayout)
@@ -77,8 +78,8 @@ import Values
   func reportsUnusableArchives(why: String) async throws {
     try await withScratchDirectory { directory in
       let path = "\(directory)/images/image.tar"
-      try LocalFile.makeDirectory("\(directory)/images")
-      try LocalFile.write(Self.faulty[why] ?? [], to: path)
+      try Files.makeDirectory("\(directory)/images")
+      try Files.write(Self.faulty[why] ?? [], to: path)
       let failure = await #expect(throws: Failure.self) {
         try await ArtifactStore(cache: "\(directory)/cache").images(
           for: .amd64,
@@ -95,8 +96,8 @@ import Values
     try await withScratchDirectory { directory in
       let store = ArtifactStore(cache: "\(directory)/cache")
       func write(_ name: String, to path: String) throws {
-        try LocalFile.makeDirectory("\(directory)/\(path)".parentDirectory)
-        try LocalFile.write(
+        try Files.makeDirectory("\(directory)/\(path)".parentDirectory)
+        try Files.write(
           Self.archive(["manifest.json": #"[{"RepoTags": ["\#(name)"]}]"#]),
           to: "\(directory)/\(path)"
         )
@@ -122,7 +123,7 @@ import Values
 
       try write("web:1", to: "images/other.tar")
       #expect(try await names(.amd64) == ["web:1", "all:10"])
-      try LocalFile.write(
+      try Files.write(
         Self.archive(["manifest.json": #"[{"RepoTags": ["b:1", "web:1"]}]"#]),
         to: "\(directory)/images/other.tar"
       )
@@ -149,8 +150,8 @@ import Values
       for (path, image) in [("images/web.tar", "web:1"), (path, image)] as [(String, String?)] {
         var files: [String: String] = ["name": path]
         files["manifest.json"] = image.map { #"[{"RepoTags": ["\#($0)"]}]"# }
-        try LocalFile.makeDirectory("\(source)/\(path)".parentDirectory)
-        try LocalFile.write(Self.archive(files), to: "\(source)/\(path)")
+        try Files.makeDirectory("\(source)/\(path)".parentDirectory)
+        try Files.write(Self.archive(files), to: "\(source)/\(path)")
       }
       let store = ArtifactStore(cache: "\(directory)/cache")
       let log = EventLog()

@@ -229,7 +229,7 @@ import Values
       runtimeUnit: "crio.service"
     )
     #expect(probe.endpointHost == "a.gr7.us-west-2.eks.amazonaws.com")
-    #expect(probe.script.contains("node=a%2f..%2fb\n"))
+    #expect(probe.script.contains("node=a%2F..%2Fb\n"))
     #expect(try await ShellText.complaints(about: probe.script) == [])
   }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import Testing
 import Values
 
@@ -387,7 +388,7 @@ import Values
   @Test func readsTheExample() throws {
     let directory = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
     let file = "/\(directory)/examples/leaf-spine/topology.yml"
-    let text = try #require(TextFile.read(file))
+    let text = try #require(Files.text(file))
     let (read, diagnostics) = Topology.read(text: text, file: file)
     #expect(diagnostics.isEmpty)
     let topology = try #require(read)

@@ -201,7 +201,7 @@ import Values
       "mount -t tmpfs x /mnt; (setsid sleep 1000 </dev/null >/dev/null 2>&1 &)"
     )
 
-    let pid = TextFile.read(runner.lab.directory.directory(of: "two").process)
+    let pid = Files.text(runner.lab.directory.directory(of: "two").process)
     try await runner.reboot(host: "one")
     #expect(try await output(0, "findmnt -n /mnt || echo gone") == "gone\n")
     #expect(try await output(0, "find /sys/fs/cgroup -name kubepods") == "")
@@ -211,7 +211,7 @@ import Values
     #expect(try await runner.status().map(\.state) == [.stopped, .running])
     _ = try await runner.up()
     #expect(try await output(0, "cat /root/file /var/lib/file") == "kept\nkept\n")
-    #expect(TextFile.read(runner.lab.directory.directory(of: "two").process) == pid)
+    #expect(Files.text(runner.lab.directory.directory(of: "two").process) == pid)
     #expect(try await runner.status().map(\.state) == [.running, .running])
 
     try await runner.kill(host: "one", losesDisk: true)
@@ -256,13 +256,13 @@ import Values
   }
 
   private func expectNothingLeft(_ runner: LabRunner) async throws {
-    #expect(!TextFile.exists(runner.lab.directory.path))
-    #expect(!TextFile.exists("/run/netns/\(runner.lab.names.lab)"))
+    #expect(!Files.exists(runner.lab.directory.path))
+    #expect(!Files.exists("/run/netns/\(runner.lab.names.lab)"))
     let links = try await LocalCommand("ip", "-brief", "link").run("list links")
     #expect(!links.contains(runner.lab.names.lab))
     #expect(controlGroups(of: runner) == [])
-    #expect(TextFile.read("/proc/self/mounts")?.contains(runner.lab.names.lab) == false)
-    #expect(TextFile.read("/proc/self/mounts")?.contains(runner.lab.directory.path) == false)
+    #expect(Files.text("/proc/self/mounts")?.contains(runner.lab.names.lab) == false)
+    #expect(Files.text("/proc/self/mounts")?.contains(runner.lab.directory.path) == false)
     let loops = try await LocalCommand("losetup", "--all").run("list loop devices")
     #expect(!loops.contains(runner.lab.directory.path))
     let processes = try await LocalCommand("ps", "-e", "-o", "args").run("list processes")

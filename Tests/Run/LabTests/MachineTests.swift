@@ -152,8 +152,8 @@ import Values
       #expect(MachineProcess(damaged) == nil, "\(damaged)")
     }
     // With another start time, the same process ID is another process.
-    let boot = try #require(TextFile.read("/proc/sys/kernel/random/boot_id"))
-    let own = try #require(TextFile.read("/proc/self/stat"))
+    let boot = try #require(Files.text("/proc/sys/kernel/random/boot_id"))
+    let own = try #require(Files.text("/proc/self/stat"))
     let pid = try #require(own.split(separator: " ").first)
     let start = try #require(MachineProcess.stateAndStart(own)).start
     #expect(MachineProcess("\(pid) \(start) \(boot)")?.isAlive == true)

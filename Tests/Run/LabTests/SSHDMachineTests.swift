@@ -50,7 +50,7 @@ import Values
     #expect(try await answer("is-active", "a", "b.service") == "3 inactive\ninactive\n")
     #expect(try await answer("--no-reload", "enable", "a") == "0 ")
     #expect(try await answer("start", "a", "b") == "0 ")
-    #expect(TextFile.exists(root.path + "/done"))
+    #expect(Files.exists(root.path + "/done"))
     let shown = ["-p", "Id", "-p", "ActiveState", "-p", "UnitFileState", "-p", "LoadState"]
     let outcome = try await LocalCommand(["sh", "-s", "--", "show"] + shown + ["a", "x"])
       .outcome(input: systemctl)

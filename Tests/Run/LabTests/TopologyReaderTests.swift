@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import Testing
 import Values
 
@@ -105,7 +106,7 @@ import Values
   func examplesAreValid(name: String, machines: [String]) throws {
     let directory = #filePath.split(separator: "/").dropLast(4).joined(separator: "/")
     let file = "/\(directory)/examples/\(name)/topology.yaml"
-    let text = try #require(TextFile.read(file))
+    let text = try #require(Files.text(file))
     let (topology, diagnostics) = Topology.read(text: text, file: file)
     #expect(diagnostics.isEmpty)
     #expect(topology?.name == name)

@@ -149,17 +149,17 @@ import Values
     let path = cache.directory + "/packages"
     await #expect(throws: CancellationError.self) {
       try await cache.create(path, "building", silent) { target in
-        try TextFile.write("", to: target + "/half")
+        try Files.writeUnsynced("", to: target + "/half")
         throw CancellationError()
       }
     }
     #expect(try await LocalCommand("ls", cache.directory).run("list") == "packages.lock\n")
     for name in ["whole", "again"] {
       try await cache.create(path, "building", silent) {
-        try TextFile.write("", to: "\($0)/\(name)")
+        try Files.writeUnsynced("", to: "\($0)/\(name)")
       }
     }
-    #expect(["half", "whole", "again"].filter { TextFile.exists("\(path)/\($0)") } == ["whole"])
+    #expect(["half", "whole", "again"].filter { Files.exists("\(path)/\($0)") } == ["whole"])
     #expect(
       try await LocalCommand("ls", cache.directory).run("list") == "packages\npackages.lock\n"
     )

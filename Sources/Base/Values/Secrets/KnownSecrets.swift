@@ -17,7 +17,7 @@ struct KnownSecrets: Sendable {
       // Runs of spaces in a secret file are not secret.
       let lines = bytes.split { $0 == 0x0A || $0 == 0x0D }.map { Array($0.drop { $0 <= 0x20 }) }
       for line in lines where lines.count == 1 || line.count >= 8 {
-        for form in Set([line, Self.quoted(line), Self.percentEncoded(line)]) { add(form) }
+        for form in Set([line, Self.quoted(line), Array(line.percentEncoded().utf8)]) { add(form) }
       }
       for form in Self.base64Forms(bytes) where form.count >= 6 { add(form) }
     }
@@ -51,14 +51,6 @@ struct KnownSecrets: Sendable {
   /// Escapes the bytes as in a JSON or Go string.
   private static func quoted(_ bytes: [UInt8]) -> [UInt8] {
     bytes.flatMap { $0 == 0x22 || $0 == 0x5C ? [0x5C, $0] : [$0] }
-  }
-
-  /// Percent-encodes the bytes as in a URL.
-  private static func percentEncoded(_ bytes: [UInt8]) -> [UInt8] {
-    bytes.flatMap { byte in
-      byte.isLetterOrDigit || "-._~".utf8.contains(byte)
-        ? [byte] : Array(("%" + String(0x100 + Int(byte), radix: 16).dropFirst()).uppercased().utf8)
-    }
   }
 
   /// The base64 of a secret inside a longer text, such as `user:password`, at each alignment.

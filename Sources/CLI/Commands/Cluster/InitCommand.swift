@@ -244,7 +244,6 @@ struct InitCommand: ConsoleCommand {
   /// Makes a path absolute, because a relative path in a spec is resolved against the spec's
   /// directory.
   private static func independentOfSpec(_ path: String) -> String {
-    path.hasPrefix("/") || path.hasPrefix("~/")
-      ? path : "\(FileManager.default.currentDirectoryPath)/\(path)"
+    path.hasPrefix("~/") ? path : path.absolutePath
   }
 }

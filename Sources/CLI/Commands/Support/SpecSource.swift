@@ -29,14 +29,8 @@ struct SpecSource {
     throw Failure(.invalidInput, "cannot read the spec \(path)", why: Self.encrypted)
   }
 
-  private var absolutePath: String {
-    path.hasPrefix("/") ? path : "\(FileManager.default.currentDirectoryPath)/\(path)"
-  }
-
-  private var home: String { ProcessInfo.processInfo.environment["HOME"] ?? "/root" }
-
   func resolved(_ written: String) -> String {
-    ClusterSpec.resolved(written, besideSpec: absolutePath, home: home)
+    ClusterSpec.resolved(written, besideSpec: path.absolutePath, home: Files.home)
   }
 
   func parse(_ text: String, hosts: (text: String, file: String)? = nil) -> SpecResult {
@@ -65,7 +59,10 @@ struct SpecSource {
     await console.say(
       "warning: the hosts and the cross-field rules are not checked: \(file) \(why)"
     )
-    let spec: ClusterSpec = pending.partial.resolvingPaths(besideSpec: absolutePath, home: home)
+    let spec: ClusterSpec = pending.partial.resolvingPaths(
+      besideSpec: path.absolutePath,
+      home: Files.home
+    )
     return (spec, result.resolvedText ?? text)
   }
 
@@ -94,7 +91,10 @@ struct SpecSource {
     }
     guard let spec = result.spec, !result.diagnostics.contains(where: { $0.severity == .error })
     else { throw ExitCode(2) }
-    return (spec.resolvingPaths(besideSpec: absolutePath, home: home), result.resolvedText ?? text)
+    return (
+      spec.resolvingPaths(besideSpec: path.absolutePath, home: Files.home),
+      result.resolvedText ?? text
+    )
   }
 
   /// Reads a spec that was valid when it was applied; the rules may be stricter now.

@@ -104,7 +104,7 @@ extension CredentialChain {
         let role = list.split(whereSeparator: \.isNewline).first
       else { return .absent("the instance has no role (instance profile)") }
       let origin = "the instance's role \(role)"
-      let name = URIEncoding.encode(String(role))
+      let name = role.percentEncoded
       guard let bytes = try await metadata.bytes(directory + name) else {
         return .absent("the role \(role) no longer exists")
       }

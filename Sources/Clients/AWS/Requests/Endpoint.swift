@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Essentials
+
 /// The URL at which a service listens: scheme, host, port and a prefix for the path of every
 /// request.
 package struct Endpoint: Sendable, Hashable, CustomStringConvertible {
@@ -23,38 +25,19 @@ package struct Endpoint: Sendable, Hashable, CustomStringConvertible {
   ///
   /// Returns nil for anything else, including user names, queries and fragments.
   package init?(_ text: String) {
-    guard let scheme = ["https", "http"].first(where: { text.lowercased().hasPrefix("\($0)://") })
+    guard let url = URLComponents(string: text, encodingInvalidCharacters: false),
+      let scheme = url.scheme?.lowercased(), ["https", "http"].contains(scheme),
+      (1...65535).contains(url.port ?? 1),
+      let host = url.encodedHost?.lowercased(),
+      host.wholeMatch(of: /[a-z0-9._-]+|\[[0-9a-f:.]+\]/) != nil
     else { return nil }
+    let path: String = url.percentEncodedPath
+    let authority: String = url.port.map { "\(host):\($0)" } ?? host
+    guard text.lowercased() == "\(scheme)://\(authority)\(path.lowercased())" else { return nil }
     self.scheme = scheme
-    let rest = text.dropFirst(scheme.count + 3)
-    let authority = rest.prefix { $0 != "/" }
-    let path = rest.dropFirst(authority.count)
-    guard path.utf8.allSatisfy({ (0x21...0x7e).contains($0) && $0 != 0x3f && $0 != 0x23 }) else {
-      return nil
-    }
-    self.path = path.hasSuffix("/") ? String(path.dropLast()) : String(path)
-
-    let portText: Substring
-    if authority.hasPrefix("[") {
-      guard let end = authority.firstIndex(of: "]") else { return nil }
-      host = authority[...end].lowercased()
-      guard host.dropFirst().dropLast().allSatisfy({ $0.isHexDigit || $0 == ":" || $0 == "." })
-      else { return nil }
-      portText = authority[authority.index(after: end)...]
-    } else {
-      host = authority.prefix { $0 != ":" }.lowercased()
-      guard host.utf8.allSatisfy(Self.isHostByte) else { return nil }
-      portText = authority.dropFirst(host.utf8.count)
-    }
-    guard !host.isEmpty, host != "[]" else { return nil }
-    if portText.isEmpty {
-      port = nil
-    } else {
-      guard portText.hasPrefix(":"), let number = UInt16(portText.dropFirst()), number > 0 else {
-        return nil
-      }
-      port = Int(number)
-    }
+    self.host = host
+    port = url.port
+    self.path = path.hasSuffix("/") ? String(path.dropLast()) : path
   }
 
   /// The value of the Host header, without the scheme's default port.
@@ -64,11 +47,4 @@ package struct Endpoint: Sendable, Hashable, CustomStringConvertible {
   }
 
   package var description: String { "\(scheme)://\(authority)\(path)" }
-
-  private static func isHostByte(_ byte: UInt8) -> Bool {
-    switch byte {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "0")...UInt8(ascii: "9"): true
-    default: "-._".utf8.contains(byte)
-    }
-  }
 }

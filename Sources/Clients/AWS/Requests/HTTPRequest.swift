@@ -54,7 +54,7 @@ package struct HTTPRequest: Sendable, Equatable {
 
   /// Returns `a=1&b=2`, percent-encoded, for URLs and for the bodies of POST requests.
   package static func encoded(_ fields: [Field]) -> String {
-    fields.map { "\(URIEncoding.encode($0.name))=\(URIEncoding.encode($0.value))" }
+    fields.map { "\($0.name.percentEncoded)=\($0.value.percentEncoded)" }
       .joined(separator: "&")
   }
 }
@@ -126,30 +126,4 @@ package protocol Exchange: Sendable {
   ///
   /// - Throws: `ExchangeError`, `CancellationError`.
   func send(_ request: HTTPRequest, timeout: Duration, limit: Int) async throws -> HTTPResponse
-}
-
-/// Percent-encoding for signatures.
-enum URIEncoding {
-  /// Encodes each byte except `A-Z a-z 0-9 - _ . ~` and those in `kept`, in upper-case hexadecimal.
-  static func encode(_ text: String, keeping kept: String = "") -> String {
-    let digits = Array("0123456789ABCDEF".utf8)
-    var result: [UInt8] = []
-    for byte in text.utf8 {
-      if isUnreserved(byte) || kept.utf8.contains(byte) {
-        result.append(byte)
-      } else {
-        result += [UInt8(ascii: "%"), digits[Int(byte >> 4)], digits[Int(byte & 15)]]
-      }
-    }
-    return String(decoding: result, as: UTF8.self)
-  }
-
-  private static func isUnreserved(_ byte: UInt8) -> Bool {
-    switch byte {
-    case UInt8(ascii: "a")...UInt8(ascii: "z"), UInt8(ascii: "A")...UInt8(ascii: "Z"),
-      UInt8(ascii: "0")...UInt8(ascii: "9"):
-      true
-    default: "-_.~".utf8.contains(byte)
-    }
-  }
 }

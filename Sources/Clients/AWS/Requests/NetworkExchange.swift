@@ -61,7 +61,7 @@ struct NetworkExchange: Exchange {
     if request.endpoint.scheme == "https", case .failure(let failure) = trust {
       throw ExchangeError.untrusted(failure)
     }
-    let local = socket.map { "http+unix://\(URIEncoding.encode($0))\(request.target)" }
+    let local = socket.map { "http+unix://\($0.percentEncoded)\(request.target)" }
     var message = HTTPClientRequest(url: local ?? request.url)
     message.method = .init(rawValue: request.method)
     for header in request.headers { message.headers.add(name: header.name, value: header.value) }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Crypto
+import Platform
 package import Values
 
 /// Signs requests with AWS Signature Version 4, as EKS, EC2 and STS check it.
@@ -80,14 +81,14 @@ package struct Signer: Sendable {
   /// Returns the canonical request, which both sides hash.
   func canonical(_ request: HTTPRequest) -> String {
     let query = request.query
-      .map { (URIEncoding.encode($0.name), URIEncoding.encode($0.value)) }
+      .map { ($0.name.percentEncoded, $0.value.percentEncoded) }
       .sorted { $0 < $1 }
       .map { "\($0.0)=\($0.1)" }
       .joined(separator: "&")
     let headers = Self.canonicalHeaders(of: request).map { "\($0.name):\($0.value)\n" }.joined()
     return [
       request.method.uppercased(),
-      URIEncoding.encode(Self.normalized(request.fullPath), keeping: "/"),
+      Self.normalized(request.fullPath).utf8.percentEncoded(keeping: "-._~/"),
       query,
       headers,
       Self.signedHeaders(of: request),
@@ -129,15 +130,7 @@ package struct Signer: Sendable {
 
   /// Returns the path without dot segments and double slashes.
   private static func normalized(_ path: String) -> String {
-    var segments: [Substring] = []
-    for segment in path.split(separator: "/") where segment != "." {
-      if segment == ".." {
-        segments = segments.dropLast()
-      } else {
-        segments.append(segment)
-      }
-    }
-    let tail = path.hasSuffix("/") && !segments.isEmpty ? "/" : ""
-    return "/" + segments.joined(separator: "/") + tail
+    let plain: String = path.normalizedPath
+    return path.hasSuffix("/") && plain != "/" ? plain + "/" : plain
   }
 }

@@ -49,7 +49,7 @@ package struct EKS: Sendable {
   /// Returns the details of a cluster.
   /// - Throws: `ServiceError` (`notFound` if it does not exist), `Failure`.
   package func cluster(_ name: String) async throws -> Cluster {
-    let request = HTTPRequest("GET", client.endpoint, path: "/clusters/\(URIEncoding.encode(name))")
+    let request = HTTPRequest("GET", client.endpoint, path: "/clusters/\(name.percentEncoded)")
     let reply = try await client.send("DescribeCluster", request)
     let answer = try client.decode(ClusterResponse.self, "DescribeCluster", json: reply).cluster
     return Cluster(

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Platform
 import Values
 
 /// Builds binaries on this machine, or unpacks them from Debian's packages.
@@ -112,7 +113,7 @@ struct ArtifactBuilder: Sendable {
         version: request.version.description
       )
     }
-    try LocalFile.remove(directory)
+    try Files.remove(directory)
     return stored
   }
 
@@ -127,7 +128,7 @@ struct ArtifactBuilder: Sendable {
   }
 
   private func keptTrees() -> [KubernetesVersion] {
-    LocalFile.names(in: "\(cache)/source").compactMap { name in
+    Files.names(in: "\(cache)/source").compactMap { name in
       name.hasPrefix("kubernetes-")
         ? KubernetesVersion(String(name.dropFirst("kubernetes-".count))) : nil
     }
@@ -164,14 +165,14 @@ struct ArtifactBuilder: Sendable {
         remedy: "name the release's source tree or its archive with --source"
       )
     case .file(let archive, _):
-      defer { try? LocalFile.remove(archive) }
+      defer { try? Files.remove(archive) }
       return try await SourceTree.unpack(archive, into: unpackedSource, work: work)
     }
   }
 
   private func debianTree(of version: KubernetesVersion) async throws -> SourceTree {
     let kept = "\(cache)/source/kubernetes-\(version)"
-    if LocalFile.exists(kept) { return SourceTree(inGoPath: kept) }
+    if Files.exists(kept) { return SourceTree(inGoPath: kept) }
     try await check(Prerequisite.packages + [.dpkgSource], "building Kubernetes")
     let offered = try await debian.kubernetesVersion()
     guard offered == version else {
@@ -183,9 +184,9 @@ struct ArtifactBuilder: Sendable {
     }
     await progress(.note("fetching the source of Kubernetes \(version) from Debian"))
     let temporary = "\(cache)/source/unpacking"
-    try LocalFile.remove(temporary)
+    try Files.remove(temporary)
     try await debian.unpackKubernetes(into: SourceTree(inGoPath: temporary).directory)
-    try LocalFile.move(temporary, to: kept)
+    try Files.move(temporary, to: kept)
     return SourceTree(inGoPath: kept)
   }
 
@@ -238,7 +239,7 @@ struct ArtifactBuilder: Sendable {
       let binary = "\(directory)/bin/busybox"
       try ELFHeader.check(binary, is: request.architecture, name: .busybox)
       let archive = try BusyboxImage.archive(
-        binary: LocalFile.read(binary),
+        binary: Files.read(binary),
         architecture: request.architecture
       )
       return [.busybox: try store(archive, as: .busybox, request)]
@@ -248,14 +249,14 @@ struct ArtifactBuilder: Sendable {
   private func pause(_ request: ArtifactRequest) async throws -> [ArtifactName: StoredArtifact] {
     try await checkGo("building the pause image")
     let directory = "\(work)/pause-\(request.architecture.rawValue)"
-    try LocalFile.makeDirectory(directory)
-    try LocalFile.write(PauseImage.source, to: "\(directory)/pause.go")
+    try Files.makeDirectory(directory)
+    try Files.write(PauseImage.source, to: "\(directory)/pause.go")
     let archive = try PauseImage.archive(
       binary: await go.build(directory, for: request.architecture),
       reference: request.pauseReference,
       architecture: request.architecture
     )
-    try LocalFile.remove(directory)
+    try Files.remove(directory)
     return [.pause: try store(archive, as: .pause, request)]
   }
 
@@ -264,9 +265,9 @@ struct ArtifactBuilder: Sendable {
     as name: ArtifactName,
     _ request: ArtifactRequest
   ) throws -> StoredArtifact {
-    try LocalFile.makeDirectory(work)
+    try Files.makeDirectory(work)
     let temporary = "\(work)/\(name.rawValue)"
-    try LocalFile.write(archive, to: temporary)
+    try Files.write(archive, to: temporary)
     return try artifactCache.put(
       temporary,
       as: name,
@@ -306,11 +307,11 @@ struct ArtifactBuilder: Sendable {
   ) async throws -> Result {
     try await check(Prerequisite.packages, "fetching Debian's packages")
     let directory = "\(work)/\(package)-\(request.architecture.rawValue)"
-    try LocalFile.remove(directory)
-    try LocalFile.makeDirectory(directory)
+    try Files.remove(directory)
+    try Files.makeDirectory(directory)
     let release = try await debian.unpack(package, request.architecture, into: directory)
     let result = try body(directory, release)
-    try LocalFile.remove(directory)
+    try Files.remove(directory)
     return result
   }
 

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import Values
 
 /// Runs Go without network access, and without cgo unless the source needs it.
@@ -51,7 +52,7 @@ struct GoToolchain: Sendable {
       directory: directory,
       purpose: "building \(directory)"
     )
-    return try LocalFile.read(binary)
+    return try Files.read(binary)
   }
 
   /// Returns the environment for a build for `architecture`; nil stands for this machine's.

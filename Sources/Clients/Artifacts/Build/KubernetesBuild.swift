@@ -32,11 +32,11 @@ struct KubernetesBuild: Sendable {
     await progress(.started(stage: "\(stage): \(names.map(\.rawValue).joined(separator: ", "))"))
     let overlay = try await overlay()
     // Each run has its own directory, because the Go process of a killed run may still be writing.
-    for name in LocalFile.names(in: work) where name.hasPrefix(Self.targetPrefix) {
-      try LocalFile.remove("\(work)/\(name)")
+    for name in Files.names(in: work) where name.hasPrefix(Self.targetPrefix) {
+      try Files.remove("\(work)/\(name)")
     }
     let target = "\(work)/\(Self.targetPrefix)\(getpid())"
-    try LocalFile.makeDirectory(target)
+    try Files.makeDirectory(target)
     let mode = tree.mode
     let environment = go.environment(for: architecture, tree: tree, mode: mode, usesC: usesC)
     let directory = mode == .goPath ? tree.directoryInGoPath : tree.directory
@@ -67,7 +67,7 @@ struct KubernetesBuild: Sendable {
         return true
       }
     )
-    try LocalFile.write([], to: warmMark)
+    try Files.write([], to: warmMark)
     await progress(.finished(stage: stage, seconds: (clock.now - start) / .seconds(1)))
     return target
   }
@@ -95,7 +95,7 @@ struct KubernetesBuild: Sendable {
     }
     guard !replacements.isEmpty else { return [] }
     let file = "\(work)/overlay-\(mark).json"
-    try LocalFile.write(Array(try JSONEncoder().encode(["Replace": replacements])), to: file)
+    try Files.write(Array(try JSONEncoder().encode(["Replace": replacements])), to: file)
     return ["-overlay", file]
   }
 
@@ -123,9 +123,9 @@ struct KubernetesBuild: Sendable {
 
   /// - Throws: `Failure(.artifact)` if the cache's disk is too full for the build.
   func checkDisk() throws {
-    try LocalFile.makeDirectory(work)
-    let needed = LocalFile.exists(warmMark) ? Self.neededBytesWarm : Self.neededBytes
-    guard let free = LocalFile.freeBytes(at: work), free < needed else { return }
+    try Files.makeDirectory(work)
+    let needed = Files.exists(warmMark) ? Self.neededBytesWarm : Self.neededBytes
+    guard let free = Files.freeBytes(at: work), free < needed else { return }
     throw Failure(
       .artifact,
       "building Kubernetes needs \(needed >> 30) GiB of free disk space at \(work)",

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import Values
 
 /// Generates the OpenAPI definitions, which the API server needs and older source trees lack.
@@ -41,7 +42,7 @@ struct OpenAPIGenerator: Sendable {
   func replacements() async throws -> [String: String] {
     let packages = taggedPackages()
     let generator = "\(output)/openapi-gen"
-    try LocalFile.makeDirectory(output)
+    try Files.makeDirectory(output)
     let environment = go.environment(for: nil, tree: tree)
     _ = try await Tool.output(
       "go",
@@ -74,7 +75,7 @@ struct OpenAPIGenerator: Sendable {
   private func taggedPackages() -> [String] {
     var packages: Set<String> = []
     for root in ["cmd", "pkg", "plugin"] { collect(root, into: &packages) }
-    for name in LocalFile.names(in: "\(tree.directory)/vendor/k8s.io") {
+    for name in Files.names(in: "\(tree.directory)/vendor/k8s.io") {
       collect("vendor/k8s.io/\(name)", into: &packages)
     }
     return packages.sorted().map { "k8s.io/kubernetes/\($0)" }
@@ -82,13 +83,13 @@ struct OpenAPIGenerator: Sendable {
 
   private func collect(_ directory: String, into packages: inout Set<String>) {
     guard !Self.excluded.contains(directory), !directory.hasSuffix("/testdata") else { return }
-    for name in LocalFile.names(in: "\(tree.directory)/\(directory)") {
+    for name in Files.names(in: "\(tree.directory)/\(directory)") {
       let path = "\(tree.directory)/\(directory)/\(name)"
       if FileStatus(of: path) == nil {
         // The entry is a directory. Links are skipped, because they lead back into the tree.
-        if !LocalFile.isLink(path) { collect("\(directory)/\(name)", into: &packages) }
+        if !Files.isLink(path) { collect("\(directory)/\(name)", into: &packages) }
       } else if name.hasSuffix(".go"), !name.hasSuffix("_test.go"), !packages.contains(directory),
-        let bytes = try? LocalFile.read(path), bytes.contains(Self.tag)
+        let bytes = try? Files.read(path), bytes.contains(Self.tag)
       {
         packages.insert(directory)
       }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import Values
 
 /// Replaces the library reflect2 in older source trees, which newer Go versions break.
@@ -21,7 +22,7 @@ struct Reflect2Replacement: Sendable {
   private var vendored: String { "vendor/\(Self.library)" }
 
   private var isNeeded: Bool {
-    let text = (try? LocalFile.read("\(tree.directory)/\(vendored)/unsafe_link.go")) ?? []
+    let text = (try? Files.read("\(tree.directory)/\(vendored)/unsafe_link.go")) ?? []
     return String(decoding: text, as: UTF8.self).contains(Self.outdated)
   }
 
@@ -30,17 +31,17 @@ struct Reflect2Replacement: Sendable {
   func replacements() async throws -> [String: String] {
     guard isNeeded else { return [:] }
     let library = "\(output)/usr/share/gocode/src/\(Self.library)"
-    if !LocalFile.exists(library) {
-      try LocalFile.remove(output)
-      try LocalFile.makeDirectory(output)
+    if !Files.exists(library) {
+      try Files.remove(output)
+      try Files.makeDirectory(output)
       _ = try await debian.unpack(Self.package, .amd64, into: output)
     }
     let place = "\(tree.directoryInGoPath)/\(vendored)"
     var replacements: [String: String] = [:]
-    for name in LocalFile.names(in: "\(tree.directory)/\(vendored)") where name.hasSuffix(".go") {
+    for name in Files.names(in: "\(tree.directory)/\(vendored)") where name.hasSuffix(".go") {
       replacements["\(place)/\(name)"] = ""
     }
-    for name in LocalFile.names(in: library) where name.hasSuffix(".go") {
+    for name in Files.names(in: library) where name.hasSuffix(".go") {
       replacements["\(place)/\(name)"] = "\(library)/\(name)"
     }
     return replacements

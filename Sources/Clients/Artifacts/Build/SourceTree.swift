@@ -22,8 +22,8 @@ struct SourceTree: Sendable {
   /// Uses the tree at `directory`, with a symlink to it in a GOPATH under `work`.
   /// - Throws: `Failure(.artifact)` if it is not a source tree of Kubernetes.
   init(at directory: String, work: String) throws {
-    guard LocalFile.exists("\(directory)/cmd/kube-apiserver"),
-      LocalFile.exists("\(directory)/vendor")
+    guard Files.exists("\(directory)/cmd/kube-apiserver"),
+      Files.exists("\(directory)/vendor")
     else {
       throw Failure(
         .artifact,
@@ -33,22 +33,22 @@ struct SourceTree: Sendable {
     }
     self.directory = directory
     goPath = "\(work)/gopath-\(Digest(of: directory).short)"
-    try LocalFile.makeDirectory("\(goPath)/src/k8s.io")
-    try LocalFile.link(directoryInGoPath, to: directory)
+    try Files.makeDirectory("\(goPath)/src/k8s.io")
+    try Files.link(directoryInGoPath, to: directory)
   }
 
   /// Unpacks a tar archive of a tree into `place`, which it replaces, and uses that tree.
   /// - Throws: `Failure(.artifact)` if the file is not an archive of Kubernetes' source.
   static func unpack(_ archive: String, into place: String, work: String) async throws -> Self {
-    try LocalFile.remove(place)
-    try LocalFile.makeDirectory(place)
+    try Files.remove(place)
+    try Files.makeDirectory(place)
     _ = try await Tool.output(
       "tar",
       ["--extract", "--file", archive, "--directory", place, "--no-same-owner"],
       purpose: "unpacking \(archive)"
     )
     // GitHub's archives have the tree in a directory, and those of dl.k8s.io do not.
-    let names: [String] = LocalFile.names(in: place)
+    let names: [String] = Files.names(in: place)
     return try Self(at: names.count == 1 ? "\(place)/\(names[0])" : place, work: work)
   }
 
@@ -60,17 +60,17 @@ struct SourceTree: Sendable {
 
   /// Whether the tree has the source of `name`.
   func has(_ name: ArtifactName) -> Bool {
-    LocalFile.exists("\(directory)/cmd/\(name.rawValue)")
+    Files.exists("\(directory)/cmd/\(name.rawValue)")
   }
 
   /// Whether the OpenAPI definitions have to be generated before a build; newer trees include them.
   var lacksOpenAPI: Bool {
-    openAPIGenerator != nil && !LocalFile.exists("\(directory)/\(OpenAPIGenerator.path)")
+    openAPIGenerator != nil && !Files.exists("\(directory)/\(OpenAPIGenerator.path)")
   }
 
   /// The tree's generator of the OpenAPI definitions.
   var openAPIGenerator: OpenAPIGenerator.Command? {
-    OpenAPIGenerator.Command.allCases.first { LocalFile.exists("\(directory)/\($0.rawValue)") }
+    OpenAPIGenerator.Command.allCases.first { Files.exists("\(directory)/\($0.rawValue)") }
   }
 
   /// Whether a complete kubelet needs a C compiler.
@@ -81,7 +81,7 @@ struct SourceTree: Sendable {
   var kubeletNeedsC: Bool {
     let vendor = "\(directory)/vendor/github.com"
     let handler = lines(of: "vendor/github.com/google/cadvisor/container/libcontainer/handler.go")
-    let graphics = LocalFile.names(in: "\(vendor)/mindprince/gonvml").filter { $0.hasSuffix(".go") }
+    let graphics = Files.names(in: "\(vendor)/mindprince/gonvml").filter { $0.hasSuffix(".go") }
     return handler.contains("// +build cgo") || graphics == ["bindings.go"]
   }
 
@@ -98,7 +98,7 @@ struct SourceTree: Sendable {
   }
 
   var mode: Mode {
-    if LocalFile.exists("\(directory)/go.work") { return .workspace }
+    if Files.exists("\(directory)/go.work") { return .workspace }
     return lacksOpenAPI || language < Self.firstModuleLanguage ? .goPath : .vendored
   }
 
@@ -125,7 +125,7 @@ struct SourceTree: Sendable {
   /// there is none.
   func version() async -> KubernetesVersion? {
     if let stated = debianVersion ?? archivedTag { return stated }
-    guard LocalFile.exists("\(directory)/.git"),
+    guard Files.exists("\(directory)/.git"),
       let tag = try? await LocalCommand(
         ["git", "-C", directory, "describe", "--tags", "--exact-match", "--match", "v*"]
       ).outcome(),
@@ -135,7 +135,7 @@ struct SourceTree: Sendable {
   }
 
   private func lines(of path: String) -> [Substring] {
-    let text: [UInt8] = (try? LocalFile.read("\(directory)/\(path)")) ?? []
+    let text: [UInt8] = (try? Files.read("\(directory)/\(path)")) ?? []
     return String(decoding: text, as: UTF8.self).split(whereSeparator: \.isNewline)
   }
 
@@ -172,7 +172,7 @@ struct SourceTree: Sendable {
   private var newestChangeLog: Minor? {
     let start: String = "CHANGELOG-"
     let names: [String] =
-      LocalFile.names(in: directory) + LocalFile.names(in: "\(directory)/CHANGELOG")
+      Files.names(in: directory) + Files.names(in: "\(directory)/CHANGELOG")
     return names.filter { $0.hasPrefix(start) }
       .compactMap { Minor(String($0.dropFirst(start.count).dropLast(".md".count))) }.max()
   }

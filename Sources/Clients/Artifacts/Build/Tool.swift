@@ -29,9 +29,7 @@ enum Tool {
 
   /// Returns the path of the command `name`, if it is in PATH.
   static func path(of name: String) -> String? {
-    let directories = getenv("PATH").map { String(cString: $0) } ?? "/usr/bin:/bin"
-    return directories.split(separator: ":").map { "\($0)/\(name)" }
-      .first { access($0, X_OK) == 0 }
+    Files.executable(name, in: getenv("PATH").map { String(cString: $0) } ?? "/usr/bin:/bin")
   }
 }
 
@@ -65,7 +63,7 @@ struct Prerequisite: Sendable, Equatable {
   static let packages = [apt, dpkg, keyring]
 
   var isInstalled: Bool {
-    path.hasPrefix("/") ? LocalFile.exists(path) : Tool.path(of: path) != nil
+    path.hasPrefix("/") ? Files.exists(path) : Tool.path(of: path) != nil
   }
 
   /// Checks that all of `wanted` are installed; if `installing` is true, installs the missing ones.

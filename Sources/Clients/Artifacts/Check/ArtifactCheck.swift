@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Platform
 package import Values
 
 /// Checks that files and images exist at their sources and match their pinned digests.
@@ -47,7 +48,7 @@ package struct ArtifactCheck: Sendable {
       var link: String?
       let index = try await outages.ask(pin.indexURL) {
         try await downloading(pin.indexURL) { path in
-          link = pin.url(inIndex: try LocalFile.read(path))
+          link = pin.url(inIndex: try Files.read(path))
           return SourceResponse(.missing, at: pin.indexURL, "the index does not list \(pin.file)")
         }
       }
@@ -157,7 +158,7 @@ package struct ArtifactCheck: Sendable {
     with pinned: Digest
   ) async throws -> (Download.Outcome, SourceResponse?) {
     try await downloading(url) { path in
-      SourceResponse(digest: try LocalFile.digest(of: path).hex, pinned: pinned, at: url)
+      SourceResponse(digest: try Files.digest(of: path).hex, pinned: pinned, at: url)
     }
   }
 
@@ -170,7 +171,7 @@ package struct ArtifactCheck: Sendable {
     // Another command may be downloading the same URL into the usual directory.
     var separate = download
     separate.directory += "/check-\(UInt64.random(in: .min ... .max))"
-    defer { try? LocalFile.remove(separate.directory) }
+    defer { try? Files.remove(separate.directory) }
     let (outcome, path) = try await separate.file(url)
     return (outcome, outcome == .done ? try body(path) : nil)
   }

@@ -44,17 +44,9 @@ enum Challenge: Sendable, Equatable {
     }
     guard scheme.lowercased() == "bearer", let realm = values["realm"] else { return nil }
     let query = ["service", "scope"].compactMap { key in
-      values[key].map { "\(key)=\(Self.escaped($0))" }
+      values[key].map { "\(key)=\($0.utf8.percentEncoded(keeping: "-._:/"))" }
     }
     let separator = query.isEmpty ? "" : realm.contains("?") ? "&" : "?"
     self = .bearer("\(realm)\(separator)\(query.joined(separator: "&"))")
-  }
-
-  private static func escaped(_ value: Substring) -> String {
-    value.utf8.map { byte -> String in
-      let character = Character(Unicode.Scalar(byte))
-      let isPlain = character.isLetter || character.isNumber || "-._:/".contains(character)
-      return character.isASCII && isPlain ? String(character) : "%" + Hex.encode([byte])
-    }.joined()
   }
 }

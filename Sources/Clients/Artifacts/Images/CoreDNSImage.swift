@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Platform
 package import Values
 
 /// An image of CoreDNS for lab hosts, which reach no registry.
@@ -22,10 +23,10 @@ package struct CoreDNSImage: Sendable {
     path = "\(directory)/\(architecture.rawValue)/images/coredns.tar"
   }
 
-  package var exists: Bool { LocalFile.exists(path) }
+  package var exists: Bool { Files.exists(path) }
 
   /// Whether the archive has this CoreDNS release, tagged with the image names of all minors.
-  package var isCurrent: Bool { exists && (try? LocalFile.read(markPath)) == Self.mark }
+  package var isCurrent: Bool { exists && (try? Files.read(markPath)) == Self.mark }
 
   private var markPath: String { "\(path).source" }
   private static let mark = Array(([version] + references).joined(separator: "\n").utf8)
@@ -56,9 +57,9 @@ package struct CoreDNSImage: Sendable {
         )
       ]
     )
-    try LocalFile.makeDirectory(path.parentDirectory)
-    try LocalFile.write(try archive.bytes(), to: path)
-    try LocalFile.write(Self.mark, to: markPath)
+    try Files.makeDirectory(path.parentDirectory)
+    try Files.write(try archive.bytes(), to: path)
+    try Files.write(Self.mark, to: markPath)
   }
 }
 
@@ -75,13 +76,13 @@ extension ArtifactStore {
     let site = try downloader(for: .published, progress: progress)
     return try await CacheLock.hold(cache, progress: progress) { () async throws -> String? in
       if image.isCurrent { return nil }
-      if !LocalFile.exists(binary),
+      if !Files.exists(binary),
         let first = try await site?.fetchBinary(of: release, to: binary),
         let second = try await fetchFromCondaForge(for: architecture, to: binary)
       {
         return "\(first)\n\(second)"
       }
-      try image.write(binary: try LocalFile.read(binary))
+      try image.write(binary: try Files.read(binary))
       return nil
     }
   }
@@ -94,8 +95,8 @@ extension ArtifactStore {
       return "conda-forge's binary needs micromamba and x86 hosts"
     }
     let prefix = "\(cache)/work/conda-forge"
-    try LocalFile.remove(prefix)
-    defer { try? LocalFile.remove(prefix) }
+    try Files.remove(prefix)
+    defer { try? Files.remove(prefix) }
     do {
       _ = try await Tool.output(
         "micromamba",
@@ -108,8 +109,8 @@ extension ArtifactStore {
     } catch let failure as Failure {
       return failure.description
     }
-    try LocalFile.makeDirectory(target.parentDirectory)
-    try LocalFile.settle("\(prefix)/bin/coredns", at: target)
+    try Files.makeDirectory(target.parentDirectory)
+    try Files.settle("\(prefix)/bin/coredns", at: target)
     return nil
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import Values
 
 /// A pause binary that needs neither a compiler nor a download, for hosts that may reach no public
@@ -101,9 +102,9 @@ extension ArtifactStore {
     )
     let digest = Digest(of: archive)
     let path = "\(cache)/images/pause-\(digest.short).tar"
-    if (try? LocalFile.digest(of: path)) != digest {
-      try LocalFile.makeDirectory(path.parentDirectory)
-      try LocalFile.write(archive, to: path)
+    if (try? Files.digest(of: path)) != digest {
+      try Files.makeDirectory(path.parentDirectory)
+      try Files.write(archive, to: path)
     }
     return StoredArtifact(
       name: .pause,

@@ -25,11 +25,11 @@ extension ArtifactSource {
   /// An empty source directory is treated as unreadable, because its disk may not be mounted.
   package var unreadDirectory: String? {
     guard case .directory(let directory) = resolved else { return nil }
-    guard !LocalFile.names(in: directory).isEmpty else { return directory }
+    guard !Files.names(in: directory).isEmpty else { return directory }
     let parents: [String] =
       [directory] + Architecture.allCases.map { "\(directory)/\($0.rawValue)" }
     return (parents + parents.map { "\($0)/images" }).first { (place: String) -> Bool in
-      (LocalFile.isLink(place) || LocalFile.exists(place)) && access(place, R_OK | X_OK) != 0
+      (Files.isLink(place) || Files.exists(place)) && access(place, R_OK | X_OK) != 0
     }
   }
 }
@@ -71,7 +71,7 @@ extension ArtifactStore {
   }
 
   private static func archives(in directory: String) -> [String] {
-    LocalFile.names(in: directory).filter { $0.hasSuffix(".tar") }
+    Files.names(in: directory).filter { $0.hasSuffix(".tar") }
   }
 
   /// Whether the file is an artifact that `ensure` provides, or the image of a component, which
@@ -111,7 +111,7 @@ extension ArtifactStore {
   private func image(at path: String) throws -> SuppliedImage {
     let place = "\(cache)/images/\(Digest(of: path).short).json"
     let status = FileStatus(of: path)
-    if let bytes = try? LocalFile.read(place),
+    if let bytes = try? Files.read(place),
       let record = try? JSONDecoder().decode(Record.self, from: Data(bytes)),
       record.image.path == path, record.status == status
     {
@@ -123,13 +123,13 @@ extension ArtifactStore {
       path: path,
       references: names.references,
       isOCILayout: names.isOCILayout,
-      digest: try LocalFile.digest(of: path),
+      digest: try Files.digest(of: path),
       size: status.size
     )
     // Ignore write errors: without the cached record, the next run just reads the archive again.
-    try? LocalFile.makeDirectory(place.parentDirectory)
+    try? Files.makeDirectory(place.parentDirectory)
     if let data = try? JSONEncoder().encode(Record(image: image, status: status)) {
-      try? LocalFile.write(Array(data), to: place)
+      try? Files.write(Array(data), to: place)
     }
     return image
   }

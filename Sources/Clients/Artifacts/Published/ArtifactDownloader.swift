@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Essentials
+import Platform
 import Values
 
 /// Fetches artifacts from a download site, and checks each before it is cached.
@@ -99,12 +101,12 @@ struct ArtifactDownloader: Sendable {
     case .missing(_, let reason): return reason
     case .file(let archive, _):
       let directory = try await unpack(release, archive)
-      try LocalFile.makeDirectory(target.parentDirectory)
+      try Files.makeDirectory(target.parentDirectory)
       for member in release.members.values {
-        try LocalFile.settle("\(directory)/\(member)", at: target)
+        try Files.settle("\(directory)/\(member)", at: target)
       }
-      try LocalFile.remove(directory)
-      try LocalFile.remove(archive)
+      try Files.remove(directory)
+      try Files.remove(archive)
       return nil
     }
   }
@@ -143,7 +145,7 @@ struct ArtifactDownloader: Sendable {
     }
     let found = try Checksum(expected.algorithm, ofFile: path)
     guard found == expected else {
-      try LocalFile.remove(path)
+      try Files.remove(path)
       if let pin = release.pin {
         throw pin.mismatch(
           of: release.url,
@@ -159,7 +161,7 @@ struct ArtifactDownloader: Sendable {
       )
     }
     let digest = found.algorithm == .sha256 ? Digest(hex: found.description) : nil
-    return .file(path, try digest ?? LocalFile.digest(of: path))
+    return .file(path, try digest ?? Files.digest(of: path))
   }
 
   /// Unpacks the members of the archive at `path`, and returns their directory, which the caller
@@ -173,8 +175,8 @@ struct ArtifactDownloader: Sendable {
     async throws -> String
   {
     let directory = "\(work)/\(Digest(of: url).short)"
-    try LocalFile.remove(directory)
-    try LocalFile.makeDirectory(directory)
+    try Files.remove(directory)
+    try Files.makeDirectory(directory)
     _ = try await Tool.output(
       "tar",
       ["--extract", "--gzip", "--file", path, "--directory", directory, "--no-same-owner"]
@@ -219,8 +221,8 @@ struct ArtifactDownloader: Sendable {
         published: published
       )
     }
-    try LocalFile.remove(directory)
-    try LocalFile.remove(path)
+    try Files.remove(directory)
+    try Files.remove(path)
     return stored
   }
 }
@@ -228,7 +230,7 @@ struct ArtifactDownloader: Sendable {
 extension String {
   /// The host and port of a URL: `dl.k8s.io` for `https://dl.k8s.io/…`.
   var urlHost: Substring {
-    let parts = split(separator: "/", maxSplits: 2)
-    return parts.count > 1 ? parts[1] : self[...]
+    guard let url = URLComponents(string: self), let host = url.host else { return self[...] }
+    return url.port.map { "\(host):\($0)" } ?? host[...]
   }
 }

@@ -3,6 +3,7 @@
 import Catalog
 import Crypto
 import Essentials
+import Platform
 import SystemPackage
 import Values
 
@@ -37,7 +38,7 @@ struct Checksum: Sendable, Equatable, CustomStringConvertible {
     self.algorithm = algorithm
     description =
       switch algorithm {
-      case .sha256: try LocalFile.digest(of: path).hex
+      case .sha256: try Files.digest(of: path).hex
       case .sha512: try Self.hex(SHA512(), ofFile: path)
       case .sha1: try Self.hex(Insecure.SHA1(), ofFile: path)
       }

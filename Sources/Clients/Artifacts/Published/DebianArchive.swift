@@ -39,8 +39,8 @@ struct DebianArchive: Sendable {
   {
     let debian = architecture.debianName
     let downloads = "\(target).deb"
-    try LocalFile.remove(downloads)
-    try LocalFile.makeDirectory(downloads)
+    try Files.remove(downloads)
+    try Files.makeDirectory(downloads)
     try await withLists(debian, "deb [arch=\(debian) signed-by=\(Self.keyring)]") { options in
       _ = try await Tool.output(
         "apt-get",
@@ -49,7 +49,7 @@ struct DebianArchive: Sendable {
         purpose: "fetching Debian's \(package) for \(debian)"
       )
     }
-    guard let file = LocalFile.names(in: downloads).first(where: { $0.hasSuffix(".deb") }) else {
+    guard let file = Files.names(in: downloads).first(where: { $0.hasSuffix(".deb") }) else {
       throw Failure(.artifact, "apt-get fetched no package \(package)")
     }
     _ = try await Tool.output(
@@ -62,7 +62,7 @@ struct DebianArchive: Sendable {
       ["--field", "\(downloads)/\(file)", "Version"],
       purpose: "reading \(file)"
     )
-    try LocalFile.remove(downloads)
+    try Files.remove(downloads)
     return Self.upstream(version.trimmed)
   }
 
@@ -89,7 +89,7 @@ struct DebianArchive: Sendable {
   /// `target`.
   func unpackKubernetes(into target: String) async throws {
     let downloads = "\(directory)/kubernetes"
-    try LocalFile.makeDirectory(downloads)
+    try Files.makeDirectory(downloads)
     try await withSources { options in
       _ = try await Tool.output(
         "apt-get",
@@ -98,18 +98,18 @@ struct DebianArchive: Sendable {
         purpose: "fetching Debian's source package kubernetes"
       )
     }
-    guard let file = LocalFile.names(in: downloads).last(where: { $0.hasSuffix(".dsc") }) else {
+    guard let file = Files.names(in: downloads).last(where: { $0.hasSuffix(".dsc") }) else {
       throw Failure(.artifact, "apt-get fetched no source package kubernetes")
     }
-    try LocalFile.remove(target)
-    try LocalFile.makeDirectory(target.parentDirectory)
+    try Files.remove(target)
+    try Files.makeDirectory(target.parentDirectory)
     // apt has checked the signatures; dpkg-source checks the digests again.
     _ = try await Tool.output(
       "dpkg-source",
       ["--extract", "\(downloads)/\(file)", target],
       purpose: "unpacking Debian's source package kubernetes"
     )
-    try LocalFile.remove(downloads)
+    try Files.remove(downloads)
   }
 
   private func withSources<Result: Sendable>(
@@ -147,10 +147,10 @@ struct DebianArchive: Sendable {
         await progress(.note("Debian's package lists may be out of date; fetching them again"))
       }
     }
-    try LocalFile.makeDirectory("\(place)/lists/partial")
-    try LocalFile.makeDirectory("\(place)/cache/archives/partial")
+    try Files.makeDirectory("\(place)/lists/partial")
+    try Files.makeDirectory("\(place)/cache/archives/partial")
     let text = "\(line) \(try await mirror()) \(Self.suite) main\n"
-    try LocalFile.write(Array(text.utf8), to: "\(place)/sources.list")
+    try Files.write(Array(text.utf8), to: "\(place)/sources.list")
     let update = try await LocalCommand(
       ["apt-get"] + options + [
         "--quiet", "-o", "Acquire::http::Timeout=5", "-o", "Acquire::https::Timeout=5",
@@ -164,7 +164,7 @@ struct DebianArchive: Sendable {
         why: update.error
       )
     }
-    try LocalFile.write([], to: marker)
+    try Files.write([], to: marker)
     return try await body(options)
   }
 
@@ -182,7 +182,7 @@ struct DebianArchive: Sendable {
     if let uri { return String(uri) }
     // Ubuntu's apt has no Debian mirror. Use debootstrap's, from which the lab's hosts are built
     // too.
-    let script = (try? LocalFile.read("/usr/sbin/debootstrap")) ?? []
+    let script = (try? Files.read("/usr/sbin/debootstrap")) ?? []
     guard let uri = Self.mirror(inDebootstrap: String(decoding: script, as: UTF8.self)) else {
       throw Failure(
         .artifact,

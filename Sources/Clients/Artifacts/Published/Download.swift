@@ -107,7 +107,7 @@ struct Download: Sendable {
 
   /// Fetches `url` into a file and returns its path; an interrupted download is resumed.
   func file(_ url: String) async throws -> (Outcome, path: String) {
-    try LocalFile.makeDirectory(directory)
+    try Files.makeDirectory(directory)
     let path =
       "\(directory)/\(Digest(of: url).short)-\(url.split(separator: "/").last ?? "file").part"
     let options = ["--fail", "--speed-limit", "1024", "--speed-time", "30", "--output", path]
@@ -115,7 +115,7 @@ struct Download: Sendable {
       options + ((FileStatus(of: path)?.size ?? 0) > 0 ? ["--continue-at", "-"] : [])
     }
     guard transfer?.refusesResuming == true else { return (outcome, path) }
-    try LocalFile.remove(path)
+    try Files.remove(path)
     return (try await curl(url) { options }.outcome, path)
   }
 
@@ -175,14 +175,13 @@ struct Download: Sendable {
     _ errors: String,
     _ authorities: Authorities
   ) async -> Failure {
-    let parts = url.urlHost.split(separator: ":")
-    let host = String(parts.first ?? "")
+    let parts = URLComponents(string: url)
+    let host: String = parts?.host ?? url
     // The proxy's URL may contain a password, so the message has only the name of the variable.
     let proxy = ["https_proxy", "HTTPS_PROXY", "all_proxy", "ALL_PROXY"]
       .first { environment[$0]?.isEmpty == false }
-    let port = parts.count == 2 ? Int(parts[1]) : 443
     let shown: PeerCertificate? =
-      if proxy == nil, let port { await PeerCertificate.of(host: host, port: port) } else { nil }
+      proxy == nil ? await PeerCertificate.of(host: host, port: parts?.port ?? 443) : nil
     return (errors.contains("subject name") ? .otherName : trustError).failure(
       host: host,
       shown: shown,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Platform
 import Values
 
 /// The user's own binaries and images, which are used in place; only their records are cached.
@@ -98,7 +99,7 @@ extension ArtifactCache {
       guard case .directory(let directory) = source else { break }
       let found: [ArtifactName] = names.filter { name in
         request.files(providing: name).contains {
-          LocalFile.exists("\(directory)/\(other.rawValue)/\($0.rawValue)")
+          Files.exists("\(directory)/\(other.rawValue)/\($0.rawValue)")
         }
       }
       if found.isEmpty { continue }
@@ -143,8 +144,8 @@ extension ArtifactCache {
     }
     // Load only the binaries that must be scanned for their version; archives may be larger than
     // memory.
-    let bytes = hasRelease ? try? LocalFile.read(file.path) : nil
-    guard let digest = bytes.map({ Digest(of: $0) }) ?? (try? LocalFile.digest(of: file.path))
+    let bytes = hasRelease ? try? Files.read(file.path) : nil
+    guard let digest = bytes.map({ Digest(of: $0) }) ?? (try? Files.digest(of: file.path))
     else { return nil }
     var record = Record(
       artifact: StoredArtifact(
@@ -163,7 +164,7 @@ extension ArtifactCache {
     if let other = record.otherRelease(than: request) { record.artifact.version = "\(other)" }
     guard records else { return record }
     // Ignore write errors: without the cached record, the next run just reads the file again.
-    try? LocalFile.makeDirectory(cached.parentDirectory)
+    try? Files.makeDirectory(cached.parentDirectory)
     try? write(record, beside: cached)
     return record
   }

@@ -50,10 +50,10 @@ struct ArtifactCache: Sendable {
       return record.artifact
     }
     guard status.size == record.artifact.size,
-      (try? LocalFile.digest(of: path)) == record.artifact.digest
+      (try? Files.digest(of: path)) == record.artifact.digest
     else {
-      try? LocalFile.remove(path)
-      try? LocalFile.remove(path + ".json")
+      try? Files.remove(path)
+      try? Files.remove(path + ".json")
       return nil
     }
     try? write(Record(artifact: record.artifact, status: status), beside: path)
@@ -101,23 +101,23 @@ struct ArtifactCache: Sendable {
     let name = artifact.name
     let path = artifact.path
     let remote = RemoteFile(at: artifact.path)
-    artifact.digest = try verified ?? LocalFile.digest(of: temporary)
+    artifact.digest = try verified ?? Files.digest(of: temporary)
     do {
       let archive: Digest? = artifact.member == nil ? nil : artifact.published
       try remote?.require(archive ?? artifact.digest)
     } catch {
-      try LocalFile.remove(temporary)
+      try Files.remove(temporary)
       throw error
     }
     if !name.isArchive { try ELFHeader.check(temporary, is: artifact.architecture, name: name) }
-    try LocalFile.makeDirectory(path.parentDirectory)
+    try Files.makeDirectory(path.parentDirectory)
     guard chmod(temporary, name.isArchive ? 0o644 : 0o755) == 0 else {
       throw Failure(.state, "cannot set the mode of \(temporary)")
     }
     // Remove the record first and write it last. A file without a record counts as missing, so it
     // is safe if the run is killed in between.
-    try LocalFile.remove(path + ".json")
-    try LocalFile.settle(temporary, at: path)
+    try Files.remove(path + ".json")
+    try Files.settle(temporary, at: path)
     guard let status = FileStatus(of: path) else {
       throw Failure(.state, "\(path) disappeared while it was added to the cache")
     }
@@ -130,11 +130,11 @@ struct ArtifactCache: Sendable {
   /// Returns all artifacts by path, except those whose file or record is missing or damaged.
   func list() -> [StoredArtifact] {
     var found: [StoredArtifact] = []
-    for release in LocalFile.names(in: directory) {
-      for architecture in LocalFile.names(in: "\(directory)/\(release)") {
-        for source in LocalFile.names(in: "\(directory)/\(release)/\(architecture)") {
+    for release in Files.names(in: directory) {
+      for architecture in Files.names(in: "\(directory)/\(release)") {
+        for source in Files.names(in: "\(directory)/\(release)/\(architecture)") {
           let place = "\(directory)/\(release)/\(architecture)/\(source)"
-          for file in LocalFile.names(in: place) where file.hasSuffix(".json") {
+          for file in Files.names(in: place) where file.hasSuffix(".json") {
             let path = "\(place)/\(file.dropLast(".json".count))"
             guard var artifact = record(at: path)?.artifact else { continue }
             if FileStatus(of: path) != nil { artifact.path = path }
@@ -158,8 +158,8 @@ struct ArtifactCache: Sendable {
 
   /// Removes the file of an artifact, its record, and the directories that become empty.
   func remove(_ artifact: StoredArtifact) throws {
-    try LocalFile.remove(artifact.path + ".json")
-    try LocalFile.remove(artifact.path)
+    try Files.remove(artifact.path + ".json")
+    try Files.remove(artifact.path)
     var place = artifact.path.parentDirectory
     while place != directory, rmdir(place) == 0 { place = place.parentDirectory }
   }
@@ -178,7 +178,7 @@ struct ArtifactCache: Sendable {
   }
 
   func record(at path: String) -> Record? {
-    guard let bytes = try? LocalFile.read(path + ".json") else { return nil }
+    guard let bytes = try? Files.read(path + ".json") else { return nil }
     return try? JSONDecoder().decode(Record.self, from: Data(bytes))
   }
 
@@ -191,14 +191,11 @@ struct ArtifactCache: Sendable {
     } catch {
       throw Failure(.internalError, "cannot encode the record of \(path)", why: "\(error)")
     }
-    try LocalFile.write(Array(data), to: path + ".json")
+    try Files.write(Array(data), to: path + ".json")
   }
 }
 
 extension String {
-  /// The path up to the last slash.
-  var parentDirectory: String { lastIndex(of: "/").map { String(self[..<$0]) } ?? "." }
-
   /// The text as a safe file name, with special path characters replaced by underscores.
   var fileNameSafe: String {
     let safe = String(

@@ -2,6 +2,7 @@
 
 import Catalog
 package import Essentials
+import Platform
 import Values
 
 /// Fetches or builds the binaries and images that clusters need, and caches them on this machine.
@@ -165,7 +166,7 @@ package struct ArtifactStore: Sendable {
     )
     return try await CacheLock.hold(cache, for: .builds, progress: progress) {
       () async throws -> [ArtifactName: StoredArtifact] in
-      defer { try? LocalFile.remove(maker.unpackedSource) }
+      defer { try? Files.remove(maker.unpackedSource) }
       // A hyperkube binary from an earlier build is no substitute for the separate binaries.
       var result = SourceResult(stored: ready(request, [.build]).filter { $0.key == $0.value.name })
       if tree != nil { result.stored = result.stored.filter { $0.key.software != .kubernetes } }
@@ -306,11 +307,5 @@ extension ArtifactSource {
   /// The same source with an absolute path.
   var resolved: Self {
     if case .directory(let path) = self { .directory(path.absolutePath) } else { self }
-  }
-}
-
-extension String {
-  var absolutePath: String {
-    hasPrefix("/") ? self : "\(FileManager.default.currentDirectoryPath)/\(self)"
   }
 }

@@ -29,23 +29,23 @@ struct Bundle: Sendable {
   /// Writes the bundle; `files` maps each path in the bundle to a file on this machine.
   func write(_ files: [String: String], work: String) async throws {
     let directory = "\(work)/bundle-\(getpid())"
-    try LocalFile.remove(directory)
+    try Files.remove(directory)
     var items: [Item] = []
     for (name, source) in files.sorted(by: { $0.key < $1.key }) {
-      try LocalFile.makeDirectory("\(directory)/\(name)".parentDirectory)
-      try LocalFile.link("\(directory)/\(name)", to: source)
-      items.append(Item(path: name, digest: try LocalFile.digest(of: source)))
+      try Files.makeDirectory("\(directory)/\(name)".parentDirectory)
+      try Files.link("\(directory)/\(name)", to: source)
+      items.append(Item(path: name, digest: try Files.digest(of: source)))
     }
-    try LocalFile.write(Array(try JSONEncoder().encode(items)), to: "\(directory)/\(Self.list)")
+    try Files.write(Array(try JSONEncoder().encode(items)), to: "\(directory)/\(Self.list)")
     _ = try await Tool.output(
       "tar",
       ["-chf", "\(path).part", "-C", directory, Self.list]
-        + LocalFile.names(in: directory)
+        + Files.names(in: directory)
         .filter { $0 != Self.list },
       purpose: "packing \(path)"
     )
-    try LocalFile.remove(directory)
-    try LocalFile.settle("\(path).part", at: path)
+    try Files.remove(directory)
+    try Files.settle("\(path).part", at: path)
   }
 
   /// Unpacks the bundle below `cache`, unless that has been done, and returns the directory.
@@ -56,8 +56,8 @@ struct Bundle: Sendable {
     }
     let place = "\(cache)/bundles/\(Digest(of: path).short)"
     let directory = "\(place)/\(status.size)-\(status.modified)" + (digest.map { "-\($0)" } ?? "")
-    if LocalFile.exists(directory) { return directory }
-    if let digest, case let found = try LocalFile.digest(of: path), found != digest {
+    if Files.exists(directory) { return directory }
+    if let digest, case let found = try Files.digest(of: path), found != digest {
       throw Failure(
         .artifact,
         "the bundle \(path) is not the one that the spec names",
@@ -67,9 +67,9 @@ struct Bundle: Sendable {
       )
     }
     // Delete the unpacked copies of earlier versions of this bundle.
-    try LocalFile.remove(place)
+    try Files.remove(place)
     let part = "\(place)/part"
-    try LocalFile.makeDirectory(part)
+    try Files.makeDirectory(part)
     do {
       _ = try await Tool.output(
         "tar",
@@ -77,7 +77,7 @@ struct Bundle: Sendable {
         purpose: "unpacking \(path)"
       )
     } catch let failure as Failure {
-      try LocalFile.remove(place)
+      try Files.remove(place)
       // Unpacking also fails on a full disk, so check whether the archive is at fault.
       do { _ = try TarReader.read([], of: path, limit: 0) } catch is TarReader.Fault {
         throw Failure(
@@ -89,7 +89,7 @@ struct Bundle: Sendable {
       throw failure
     }
     try check(part)
-    try LocalFile.settle(part, at: directory)
+    try Files.settle(part, at: directory)
     return directory
   }
 
@@ -98,17 +98,17 @@ struct Bundle: Sendable {
     func fault(_ why: String) -> Failure {
       Failure(.artifact, "the bundle \(path) is damaged", why: why, remedy: "copy it again")
     }
-    guard let bytes = try? LocalFile.read("\(directory)/\(Self.list)"),
+    guard let bytes = try? Files.read("\(directory)/\(Self.list)"),
       let items = try? JSONDecoder().decode([Item].self, from: Data(bytes))
     else { throw fault("it has no list of contents") }
     let listed = Set(items.map(\.path) + [Self.list])
     let found = try FileManager.default.subpathsOfDirectory(atPath: directory)
       .filter {
-        FileStatus(of: "\(directory)/\($0)") != nil || LocalFile.isLink("\(directory)/\($0)")
+        FileStatus(of: "\(directory)/\($0)") != nil || Files.isLink("\(directory)/\($0)")
       }
-    guard Set(found) == listed, !found.contains(where: { LocalFile.isLink("\(directory)/\($0)") })
+    guard Set(found) == listed, !found.contains(where: { Files.isLink("\(directory)/\($0)") })
     else { throw fault("its files do not match its list of contents") }
-    for item in items where try LocalFile.digest(of: "\(directory)/\(item.path)") != item.digest {
+    for item in items where try Files.digest(of: "\(directory)/\(item.path)") != item.digest {
       throw fault("\(item.path) does not match its listed digest")
     }
   }
@@ -158,7 +158,7 @@ extension ArtifactStore {
 
   /// Returns the releases that a bundle has.
   func releases(inBundle path: String) async throws -> [KubernetesVersion] {
-    LocalFile.names(in: try await Bundle(path: path.absolutePath).unpacked(in: cache))
+    Files.names(in: try await Bundle(path: path.absolutePath).unpacked(in: cache))
       .compactMap(KubernetesVersion.init)
   }
 }

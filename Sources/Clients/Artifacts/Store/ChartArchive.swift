@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 package import Values
 
 /// One version of a chart in a repository or registry.
@@ -44,24 +45,24 @@ extension ArtifactStore {
   ) async throws -> String {
     let kept = "\(cache)/\(archive.member)"
     let bundled = supplied([archive.member], in: try await opened(sources, for: release))
-    for case let path? in [bundled, kept] where LocalFile.exists(path) {
+    for case let path? in [bundled, kept] where Files.exists(path) {
       let wanted: Digest? = archive.digest ?? (path == kept ? known : nil)
-      if try wanted == nil || wanted == LocalFile.digest(of: path) { return path }
+      if try wanted == nil || wanted == Files.digest(of: path) { return path }
     }
     return try await CacheLock.hold(cache, progress: progress) {
       let stage = "fetch \(archive.title)"
       let start = ContinuousClock.now
       await progress(.started(stage: stage))
       let directory = "\(cache)/work/chart"
-      try LocalFile.remove(directory)
-      try LocalFile.makeDirectory(directory)
+      try Files.remove(directory)
+      try Files.makeDirectory(directory)
       try await pull(directory)
-      guard let name = LocalFile.names(in: directory).first(where: { $0.hasSuffix(".tgz") }) else {
+      guard let name = Files.names(in: directory).first(where: { $0.hasSuffix(".tgz") }) else {
         throw Failure(.artifact, "cannot fetch \(archive.title)", why: "helm wrote no archive")
       }
-      let found = try LocalFile.digest(of: "\(directory)/\(name)")
+      let found = try Files.digest(of: "\(directory)/\(name)")
       if let digest = archive.digest, digest != found {
-        try LocalFile.remove(directory)
+        try Files.remove(directory)
         throw Failure(
           .artifact,
           "\(archive.title) does not match its digest in the spec",
@@ -70,7 +71,7 @@ extension ArtifactStore {
         )
       }
       if archive.digest == nil, let known, known != found {
-        try LocalFile.remove(directory)
+        try Files.remove(directory)
         throw Failure(
           .artifact,
           "\(archive.title) does not match the digest that Kubewright pins",
@@ -78,8 +79,8 @@ extension ArtifactStore {
           remedy: "if you trust this chart, set `version` and `digest` in its entry in spec.charts"
         )
       }
-      try LocalFile.makeDirectory(kept.parentDirectory)
-      try LocalFile.settle("\(directory)/\(name)", at: kept)
+      try Files.makeDirectory(kept.parentDirectory)
+      try Files.settle("\(directory)/\(name)", at: kept)
       await progress(.finished(stage: stage, seconds: (.now - start) / .seconds(1)))
       return kept
     }

@@ -70,7 +70,7 @@ extension ArtifactStore {
     func cached(_ site: ArtifactDownloader) -> String {
       "\(cache)/helm/\(HelmBinary.version(pins))\(suffix)/\(site.source.directoryName)/\(member)"
     }
-    if let path = supplied ?? sites.map(cached).first(where: LocalFile.exists) { return path }
+    if let path = supplied ?? sites.map(cached).first(where: Files.exists) { return path }
     return try await CacheLock.hold(cache, progress: progress) {
       var reasons: [String] = []
       for site in sites {
@@ -115,10 +115,10 @@ extension ArtifactStore {
   private func cachedHelms(of sites: [ArtifactDownloader], for machine: OperatorMachine)
     -> [CachedHelm]
   {
-    LocalFile.names(in: "\(cache)/helm").sorted(by: >).flatMap { name -> [CachedHelm] in
+    Files.names(in: "\(cache)/helm").sorted(by: >).flatMap { name -> [CachedHelm] in
       let pinned = name.wholeMatch(of: #/(.+)-[0-9a-f]{8,}/#)
       return sites.map { "\(cache)/helm/\(name)/\($0.source.directoryName)" }
-        .filter { LocalFile.exists("\($0)/\(HelmBinary.member(for: machine))") }
+        .filter { Files.exists("\($0)/\(HelmBinary.member(for: machine))") }
         .map {
           CachedHelm(
             directory: $0,

@@ -34,11 +34,11 @@ extension ArtifactStore {
     let all = "\(cache)/pieces"
     let directory = "\(all)/\(digest.hex)" + (isCompressed ? ".gz" : "")
     if utimes(directory, nil) != 0 {
-      try LocalFile.makeDirectory(all)
+      try Files.makeDirectory(all)
       Self.removeUnused(in: all)
       try await Self.cut(path, into: directory, compressing: isCompressed)
     }
-    let pieces = try LocalFile.names(in: directory).map { name in
+    let pieces = try Files.names(in: directory).map { name in
       guard let digest = Values.Digest(hex: String(name.suffix(64))),
         let status = FileStatus(of: "\(directory)/\(name)")
       else {
@@ -52,14 +52,14 @@ extension ArtifactStore {
   /// Removes the pieces of a file, for example because they did not reassemble into that file.
   package func discard(_ packed: PackedFile) {
     guard let first = packed.pieces.first else { return }
-    try? LocalFile.remove(first.path.parentDirectory)
+    try? Files.remove(first.path.parentDirectory)
   }
 
   /// Writes the pieces under a temporary name, because another run may do the same.
   private static func cut(_ path: String, into directory: String, compressing: Bool) async throws {
     let work = "\(directory).\(UUID().uuidString)"
-    try LocalFile.makeDirectory(work)
-    defer { try? LocalFile.remove(work) }
+    try Files.makeDirectory(work)
+    defer { try? Files.remove(work) }
     // gzip -1 keeps up with a link of about 100 Mbit/s, at the cost of files that are an eighth
     // larger. The pipe hides gzip's exit code, so a marker file reports its failure.
     let gzip = #"{ gzip -1 -n -c <"$0" || : >failed; }"#
@@ -70,24 +70,24 @@ extension ArtifactStore {
       directory: work,
       purpose: "packing \(path)"
     )
-    for name in LocalFile.names(in: work) {
-      let digest = try LocalFile.digest(of: "\(work)/\(name)")
-      try LocalFile.move("\(work)/\(name)", to: "\(work)/\(name).\(digest.hex)")
+    for name in Files.names(in: work) {
+      let digest = try Files.digest(of: "\(work)/\(name)")
+      try Files.move("\(work)/\(name)", to: "\(work)/\(name).\(digest.hex)")
     }
     do {
-      try LocalFile.settle(work, at: directory)
-    } catch  where LocalFile.exists(directory) {
+      try Files.settle(work, at: directory)
+    } catch  where Files.exists(directory) {
       return
     }
   }
 
   private static func removeUnused(in directory: String) {
-    for name in LocalFile.names(in: directory) {
+    for name in Files.names(in: directory) {
       var status = stat()
       guard stat("\(directory)/\(name)", &status) == 0,
         Int(Date().timeIntervalSince1970) - status.modified / 1_000_000_000 > piecesLifetime
       else { continue }
-      try? LocalFile.remove("\(directory)/\(name)")
+      try? Files.remove("\(directory)/\(name)")
     }
   }
 

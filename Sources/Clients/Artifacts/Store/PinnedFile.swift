@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 package import Values
 
 extension ArtifactStore {
@@ -7,10 +8,10 @@ extension ArtifactStore {
   /// - Throws: `Failure(.artifact)` if it cannot be fetched or has another digest.
   package func pinnedFile(_ url: String, digest: Digest) async throws -> [UInt8] {
     let kept = "\(cache)/pinned/\(digest)"
-    if LocalFile.exists(kept) {
-      let bytes = try LocalFile.read(kept)
+    if Files.exists(kept) {
+      let bytes = try Files.read(kept)
       if Digest(of: bytes) == digest { return bytes }
-      try LocalFile.remove(kept)
+      try Files.remove(kept)
     }
     let (outcome, path) = try await download.file(url)
     guard outcome == .done else {
@@ -21,10 +22,10 @@ extension ArtifactStore {
         remedy: "save the file beside the spec, and use its path instead of the URL"
       )
     }
-    let bytes = try LocalFile.read(path)
+    let bytes = try Files.read(path)
     let found = Digest(of: bytes)
     guard found == digest else {
-      try LocalFile.remove(path)
+      try Files.remove(path)
       throw Failure(
         .artifact,
         "\(url) does not match its digest in the spec",
@@ -32,8 +33,8 @@ extension ArtifactStore {
         remedy: "check the new content, and then set the new digest in the spec"
       )
     }
-    try LocalFile.makeDirectory("\(cache)/pinned")
-    try LocalFile.settle(path, at: kept)
+    try Files.makeDirectory("\(cache)/pinned")
+    try Files.settle(path, at: kept)
     return bytes
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Essentials
+import Platform
 import Values
 
 /// A binary for which the cache stores only the digest, the size and the URL, in `NAME.remote`.
@@ -22,7 +23,7 @@ struct RemoteFile: Sendable {
   var withSiblings: [RemoteFile] {
     guard artifact.member != nil else { return [self] }
     let directory = artifact.path.parentDirectory
-    let names: [String] = LocalFile.names(in: directory).filter { $0.hasSuffix(".member") }
+    let names: [String] = Files.names(in: directory).filter { $0.hasSuffix(".member") }
     let all = names.compactMap { RemoteFile(at: "\(directory)/\($0.dropLast(".member".count))") }
     return all.filter { $0.url == url }
   }
@@ -32,8 +33,8 @@ struct RemoteFile: Sendable {
   /// Reads the record of the file that would be cached at `path`; nil if there is none.
   init?(at path: String) {
     guard
-      let bytes = (try? LocalFile.read(path + ".remote"))
-        ?? (try? LocalFile.read(path + ".member")),
+      let bytes = (try? Files.read(path + ".remote"))
+        ?? (try? Files.read(path + ".member")),
       let found = try? JSONDecoder().decode(StoredArtifact.self, from: Data(bytes))
     else { return nil }
     artifact = found
@@ -41,8 +42,8 @@ struct RemoteFile: Sendable {
   }
 
   func write() throws {
-    try LocalFile.makeDirectory(artifact.path.parentDirectory)
-    try LocalFile.write(Array(JSONEncoder().encode(artifact)), to: note)
+    try Files.makeDirectory(artifact.path.parentDirectory)
+    try Files.write(Array(JSONEncoder().encode(artifact)), to: note)
   }
 
   /// - Throws: `Failure(.artifact)` if the site now has a file with another digest.
@@ -58,7 +59,7 @@ struct RemoteFile: Sendable {
     )
   }
 
-  func remove() throws { try LocalFile.remove(note) }
+  func remove() throws { try Files.remove(note) }
 }
 
 extension ArtifactStore {
@@ -110,9 +111,9 @@ extension ArtifactStore {
       _ = try artifactCache.put(path, as: file.artifact)
       return
     }
-    defer { try? LocalFile.remove(path) }
+    defer { try? Files.remove(path) }
     let files = file.withSiblings
-    let digest = try LocalFile.digest(of: path)
+    let digest = try Files.digest(of: path)
     for file in files { try file.require(digest) }
     let members: [String] = files.compactMap(\.artifact.member)
     let directory = try await ArtifactDownloader.unpack(
@@ -124,6 +125,6 @@ extension ArtifactStore {
     for (file, member) in zip(files, members) {
       _ = try artifactCache.put("\(directory)/\(member)", as: file.artifact)
     }
-    try LocalFile.remove(directory)
+    try Files.remove(directory)
   }
 }

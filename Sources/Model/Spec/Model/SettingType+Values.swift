@@ -70,8 +70,8 @@ extension SettingType {
     case .duration: GoSyntax.seconds(text) != nil
     case .threshold where text.hasSuffix("%"):
       GoSyntax.number(text.replacing("%", with: "")).map { $0 >= 0 && $0 <= 100 } ?? false
-    case .quantity, .threshold: GoSyntax.isQuantity(text)
-    case .size: text.isEmpty || GoSyntax.isQuantity(text)
+    case .quantity, .threshold: GoSyntax.quantity(text) != nil
+    case .size: text.isEmpty || GoSyntax.quantity(text) != nil
     case .text: true
     case .list, .mapping: false
     }

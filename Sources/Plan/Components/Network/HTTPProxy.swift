@@ -33,7 +33,9 @@ enum HTTPProxy: Component {
     if let login = proxy.login, let start = url.firstRange(of: "://")?.upperBound {
       var password = UserText.utf8(try context.userFiles.bytes(of: login.passwordFile))
       while password.last == 0x0A || password.last == 0x0D { password.removeLast() }
-      url.insert(contentsOf: "\(encoded(login.username.utf8)):\(encoded(password))@", at: start)
+      // `~` is encoded too: a changed byte would restart the runtime.
+      let parts = [Array(login.username.utf8), password].map { $0.percentEncoded(keeping: "-._") }
+      url.insert(contentsOf: parts.joined(separator: ":") + "@", at: start)
     }
     let direct = exceptions(context) + serverExceptions(context) + proxy.noProxy
     let text = [
@@ -78,14 +80,5 @@ enum HTTPProxy: Component {
       let name = EtcdServers.usedName(on: context.host, in: context.cluster)
     else { return [] }
     return [name]
-  }
-
-  /// Percent-encodes the bytes (RFC 3986, 2.1), so that they are safe in a URL and inside quotes.
-  private static func encoded(_ bytes: some Sequence<UInt8>) -> String {
-    bytes.map { byte in
-      byte.isLetter || byte.isDigit || "-._".utf8.contains(byte)
-        ? String(UnicodeScalar(byte))
-        : (byte < 16 ? "%0" : "%") + String(byte, radix: 16, uppercase: true)
-    }.joined()
   }
 }

@@ -55,7 +55,7 @@ struct Container: MachineKind {
   private static let isolate = "#!/bin/sh\n" + Shell.library(PackageResources.isolate_sh) + "\n"
 
   func makeDisk(in directory: MachineDirectory) async throws {
-    for path in [directory.work, directory.upper] { try TextFile.makeDirectory(path) }
+    for path in [directory.work, directory.upper] { try Files.makeDirectory(path, mode: 0o755) }
     // A switch gets new files at every boot. As on EOS, its /var/lib is a part of the union.
     if let model = SwitchModel(of: machine) {
       return try await model.makeFlash(in: directory, host: machine.name)

@@ -18,7 +18,7 @@ struct MachineDisk: Sendable {
   /// of a machine is not changed any more.
   /// - Throws: `Failure` (`state`) if it was made from another root file system.
   func make(over lower: String, key: String) async throws {
-    if let made = TextFile.read(directory.madeFrom) {
+    if let made = Files.text(directory.madeFrom) {
       guard made == key else {
         throw Failure(
           .state,
@@ -37,18 +37,22 @@ struct MachineDisk: Sendable {
       "remove \(directory.path)",
       host: machine.name
     )
-    for path in [directory.path, directory.root] { try TextFile.makeDirectory(path) }
+    for path in [directory.path, directory.root] { try Files.makeDirectory(path, mode: 0o755) }
     guard symlink(lower, directory.lower) == 0 else {
       throw Failure(.state, host: machine.name, "cannot create the link \(directory.lower)")
     }
-    try TextFile.makeDirectory(directory.seed + "/etc/ssh")
+    try Files.makeDirectory(directory.seed + "/etc/ssh", mode: 0o755)
     try await LocalCommand(
       ["ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", machine.name, "-f", directory.hostKey]
     ).run("create the host key", host: machine.name)
-    try TextFile.write(Self.machineID() + "\n", to: directory.seed + "/etc/machine-id", mode: 0o444)
+    try Files.writeUnsynced(
+      Self.machineID() + "\n",
+      to: directory.seed + "/etc/machine-id",
+      mode: 0o444
+    )
     try await writeSeed(lower)
     try await machine.kind.makeDisk(in: directory)
-    try TextFile.write(key, to: directory.madeFrom)
+    try Files.writeUnsynced(key, to: directory.madeFrom)
   }
 
   private func writeSeed(_ lower: String) async throws {
@@ -56,8 +60,8 @@ struct MachineDisk: Sendable {
       topology: topology,
       machine: machine,
       ports: ports,
-      loginKey: TextFile.read(labDirectory.publicKey) ?? "",
-      lower: { TextFile.read("\(lower)/\($0)") }
+      loginKey: Files.text(labDirectory.publicKey) ?? "",
+      lower: { Files.text("\(lower)/\($0)") }
     )
     for file in seed.files { try file.write(below: directory.seed) }
     try await LocalCommand("sh", "-s", directory.seed, lower, seed.home).run(

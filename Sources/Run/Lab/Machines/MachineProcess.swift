@@ -26,9 +26,9 @@ struct MachineProcess: Sendable, Equatable {
   }
 
   var isAlive: Bool {
-    guard let boot = TextFile.read("/proc/sys/kernel/random/boot_id"),
+    guard let boot = Files.text("/proc/sys/kernel/random/boot_id"),
       boot.split(whereSeparator: \.isWhitespace).first.map(String.init) == bootID,
-      let stat = TextFile.read("/proc/\(id)/stat").flatMap(Self.stateAndStart)
+      let stat = Files.text("/proc/\(id)/stat").flatMap(Self.stateAndStart)
     else { return false }
     return stat.start == startTime && stat.state != "Z" && stat.state != "X"
   }
@@ -52,7 +52,7 @@ struct MachineProcess: Sendable, Equatable {
 extension MachineProcess {
   /// Reads the process that the machine's start script has recorded.
   init?(at directory: MachineDirectory) {
-    guard let process = TextFile.read(directory.process).flatMap({ MachineProcess($0) }) else {
+    guard let process = Files.text(directory.process).flatMap({ MachineProcess($0) }) else {
       return nil
     }
     self = process

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Platform
 import Values
 
 /// The files that only one machine has, except its keys; paths have no leading slash.
@@ -11,8 +12,8 @@ struct MachineSeed: Sendable {
 
     func write(below root: String) throws {
       let path = "\(root)/\(path)"
-      if let slash = path.lastIndex(of: "/") { try TextFile.makeDirectory(String(path[..<slash])) }
-      try TextFile.write(text, to: path, mode: mode)
+      try Files.makeDirectory(path.parentDirectory, mode: 0o755)
+      try Files.writeUnsynced(text, to: path, mode: mode)
     }
   }
 

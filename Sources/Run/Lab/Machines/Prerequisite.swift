@@ -51,19 +51,19 @@ enum Prerequisites {
       commands + (building.isEmpty ? [] : buildCommands) + (fetching ? fetchCommands : [])
     missing += Self.missing(needed, in: searchPath)
     missing += topology.machines.flatMap { $0.kind.missingPrerequisites(searchPath: searchPath) }
-    for format in building.compactMap(\.foreignFormat) where !TextFile.exists(format) {
+    for format in building.compactMap(\.foreignFormat) where !Files.exists(format) {
       missing.append(MissingPrerequisite(what: "the file \(format)", package: "qemu-user-static"))
     }
     let archives = Set(building.map(\.userland.distribution))
     for archive in archives.sorted(by: { $0.rawValue < $1.rawValue })
-    where !TextFile.exists(archive.keyring) {
+    where !Files.exists(archive.keyring) {
       missing.append(
         MissingPrerequisite(what: "the file \(archive.keyring)", package: archive.keyringPackage)
       )
     }
     // If overlay is a module, the kernel loads it for the first mount.
-    if let systems = TextFile.read("/proc/filesystems"), !systems.contains("overlay"),
-      !TextFile.exists("/lib/modules")
+    if let systems = Files.text("/proc/filesystems"), !systems.contains("overlay"),
+      !Files.exists("/lib/modules")
     {
       missing.append(MissingPrerequisite(what: "the kernel has no overlay file system"))
     }
@@ -91,9 +91,7 @@ enum Prerequisites {
 
   private static func isInstalled(_ command: String, _ searchPath: String) -> Bool {
     // Some commands are in sbin, which is not in every PATH.
-    (searchPath.split(separator: ":").map(String.init) + ["/usr/sbin", "/sbin"]).contains {
-      access("\($0)/\(command)", X_OK) == 0
-    }
+    Files.executable(command, in: "\(searchPath):/usr/sbin:/sbin") != nil
   }
 }
 

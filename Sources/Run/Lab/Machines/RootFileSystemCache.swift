@@ -14,7 +14,7 @@ struct RootFileSystemCache: Sendable {
 
   func path(of recipe: RootFileSystem) -> String { "\(directory)/\(recipe.key)" }
 
-  func contains(_ recipe: RootFileSystem) -> Bool { TextFile.exists(path(of: recipe)) }
+  func contains(_ recipe: RootFileSystem) -> Bool { Files.exists(path(of: recipe)) }
 
   /// Returns the path of the root file system, and creates it if it is missing.
   /// - Throws: `Failure` (`step`) with the last lines of debootstrap or apt.
@@ -35,19 +35,19 @@ struct RootFileSystemCache: Sendable {
     _ progress: LabProgress,
     fill: (_ target: String) async throws -> Void
   ) async throws {
-    if TextFile.exists(path) { return }
-    try TextFile.makeDirectory(directory)
+    if Files.exists(path) { return }
+    try Files.makeDirectory(directory, mode: 0o755)
     try await FileLock.hold(path + ".lock") {
       await progress(.detail("waiting for another process that is \(what)"))
     } body: {
-      if TextFile.exists(path) { return }
+      if Files.exists(path) { return }
       try await step(what, progress) {
         // The processes of a killed build may still be writing, so each build has its own
         // directory.
         let removal = LocalCommand("sh", "-c", #"rm -rf --one-file-system "$0".new*"#, path)
         _ = try await removal.outcome()
         let target = "\(path).new-\(UInt32.random(in: 0...UInt32.max))"
-        try TextFile.makeDirectory(target)
+        try Files.makeDirectory(target, mode: 0o755)
         do {
           try await fill(target)
         } catch {
@@ -119,7 +119,7 @@ struct RootFileSystemCache: Sendable {
       )
       return true
     }
-    try TextFile.write(lines.joined(separator: "\n") + "\n", to: log)
+    try Files.writeUnsynced(lines.joined(separator: "\n") + "\n", to: log)
     guard outcome.exitCode == 0 else {
       throw Failure(
         .step,
@@ -136,11 +136,11 @@ struct RootFileSystemCache: Sendable {
     let directory = "/etc/apt/sources.list.d"
     let parts = ((try? FileManager.default.contentsOfDirectory(atPath: directory)) ?? []).sorted()
     for file in ["/etc/apt/sources.list"] + parts.map({ "\(directory)/\($0)" }) {
-      guard let text = TextFile.read(file) else { continue }
+      guard let text = Files.text(file) else { continue }
       if file.hasSuffix(".list") { sources.add(list: text) }
       if file.hasSuffix(".sources") { sources.add(deb822: text) }
     }
-    sources.resolveMirrorFiles(read: TextFile.read)
+    sources.resolveMirrorFiles(read: Files.text)
     return sources.archive(of: userland.distribution, for: userland.release)
   }
 }

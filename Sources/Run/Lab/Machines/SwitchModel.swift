@@ -51,7 +51,7 @@ enum SwitchModel: Sendable {
 
   /// Creates an empty flash as a sparse file.
   func makeFlash(in directory: MachineDirectory, host: String) async throws {
-    try TextFile.makeDirectory(directory.flash, mode: 0o775)
+    try Files.makeDirectory(directory.flash, mode: 0o775)
     let script = #"PATH=$PATH:/usr/sbin:/sbin; truncate -s "$2"M "$1" && "$3" "$1""#
     try await LocalCommand(
       ["sh", "-c", script, "sh", directory.flash + ".img", "\(flash.mebibytes)", flash.formatter]

@@ -40,13 +40,13 @@ package struct LabCables: Sendable {
 
   private func setCable(at text: String, isCut: Bool) async throws {
     let ends = try disconnectedEnds(text)
-    guard TextFile.exists(lab.directory.path) else {
+    guard Files.exists(lab.directory.path) else {
       throw Failure(.state, "the lab is not running", remedy: "start it: kubewright lab up")
     }
     try await lab.locked {
       for end in ends {
         let file = lab.directory.directory(of: end.machine).cut(end.interface)
-        if isCut { try TextFile.write("", to: file) } else { unlink(file) }
+        if isCut { try Files.writeUnsynced("", to: file) } else { unlink(file) }
         let machine = try lab.machine(end.machine)
         let port = lab.fabric.ports(of: machine).first { $0.interface == end.interface }
         // A stopped machine has no port. It reads the marker file when it boots.

@@ -11,13 +11,13 @@ struct LabControlGroups: Sendable {
   /// Removes a stopped machine's control groups, which works only when its last process has ended.
   func remove(of name: String) async throws {
     let directory = lab.directory.directory(of: name)
-    let groups = (TextFile.read(directory.controlGroups) ?? "").split(separator: "\n").map(
+    let groups = (Files.text(directory.controlGroups) ?? "").split(separator: "\n").map(
       String.init
     )
     let clock = ContinuousClock()
     let start = clock.now
     while true {
-      let left = groups.filter(TextFile.exists)
+      let left = groups.filter(Files.exists)
       if left.isEmpty { break }
       let outcome = try await LocalCommand(["find"] + left + ["-depth", "-type", "d", "-delete"])
         .outcome()

@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Essentials
 import Platform
 import Values
 
@@ -12,10 +11,7 @@ struct LabDirectory: Sendable, Equatable {
   /// - Parameter directory: absolute, or relative to the working directory. Symbolic links are
   ///   resolved, so that a lab always has the same path.
   init(_ directory: String) {
-    let absolute =
-      directory.hasPrefix("/")
-      ? directory : FileManager.default.currentDirectoryPath + "/" + directory
-    path = Self.resolved(absolute)
+    path = Self.resolved(directory.absolutePath.normalizedPath)
   }
 
   var lock: String { path + "/lock" }
@@ -28,26 +24,13 @@ struct LabDirectory: Sendable, Equatable {
   }
 
   /// The machines that have files here, even if they are no longer in the topology.
-  var machines: [String] {
-    ((try? FileManager.default.contentsOfDirectory(atPath: hosts)) ?? []).sorted()
-  }
+  var machines: [String] { Files.names(in: hosts) }
 
-  /// Resolves links in the part of `path` that exists, and removes `.` and `..`.
+  /// Resolves links in the part of `path` that exists.
   private static func resolved(_ path: String) -> String {
-    var parts: [Substring] = []
-    for part in path.split(separator: "/") where part != "." {
-      if part == ".." { parts = Array(parts.dropLast()) } else { parts.append(part) }
-    }
-    var rest: [Substring] = []
-    while true {
-      if let real = realpath("/" + parts.joined(separator: "/"), nil) {
-        defer { free(real) }
-        let base = String(cString: real)
-        return ([base == "/" ? "" : base] + rest.map(String.init)).joined(separator: "/")
-      }
-      guard let last = parts.popLast() else { return path }
-      rest.insert(last, at: 0)
-    }
+    if let real = RealPath.of(path) { return real }
+    guard let name = path.split(separator: "/").last else { return path }
+    return "\(resolved(path.parentDirectory))/\(name)".normalizedPath
   }
 }
 

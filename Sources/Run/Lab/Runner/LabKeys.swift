@@ -9,7 +9,7 @@ struct LabKeys: Sendable {
 
   /// Creates the SSH key for all hosts of the lab, unless it exists.
   func makeKey() async throws {
-    guard !TextFile.exists(lab.directory.publicKey) else { return }
+    guard !Files.exists(lab.directory.publicKey) else { return }
     unlink(lab.directory.key)
     try await LocalCommand([
       "ssh-keygen", "-q", "-t", "ed25519", "-N", "", "-C", lab.names.lab, "-f", lab.directory.key,
@@ -35,7 +35,7 @@ struct LabKeys: Sendable {
 
   private func hostKey(of machine: Machine) throws -> String {
     let path = lab.directory.directory(of: machine.name).hostKey + ".pub"
-    let words = TextFile.read(path)?.split(whereSeparator: \.isWhitespace) ?? []
+    let words = Files.text(path)?.split(whereSeparator: \.isWhitespace) ?? []
     guard words.count >= 2 else {
       throw Failure(
         .state,

@@ -51,7 +51,7 @@ struct LabNetworkChecks: Sendable {
   /// A configuration may keep routers apart on purpose, so a missing route is only a warning.
   func waitForRoutes() async throws {
     let cut: [String] = lab.topology.links.flatMap(\.ends).filter {
-      TextFile.exists(lab.directory.directory(of: $0.machine).cut($0.interface))
+      Files.exists(lab.directory.directory(of: $0.machine).cut($0.interface))
     }.map(\.description)
     let routes: ExpectedRoutes = ExpectedRoutes(topology: lab.topology, down: Set(cut))
     // With OSPF's default timers, the election on a broadcast link alone takes 40 s.

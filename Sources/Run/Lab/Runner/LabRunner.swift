@@ -23,7 +23,7 @@ package struct LabRunner: Sendable {
   ///   host that does not start.
   package func up() async throws -> [LabHost] {
     try await network.checkManagementNetwork()
-    try TextFile.makeDirectory(lab.directory.path, mode: 0o700)
+    try Files.makeDirectory(lab.directory.path, mode: 0o700)
     return try await lab.locked {
       var roots: [String: String] = [:]
       for machine in lab.topology.machines {
@@ -39,7 +39,7 @@ package struct LabRunner: Sendable {
           labDirectory: lab.directory
         ).make(over: roots[machine.name] ?? "", key: machine.kind.rootFileSystem.key)
       }
-      try TextFile.write(try keys.knownHosts(), to: lab.directory.knownHosts)
+      try Files.writeUnsynced(try keys.knownHosts(), to: lab.directory.knownHosts)
       try await LocalCommand("sh", "-s").run(
         "create the lab's network",
         input: lab.fabric.setupScript
@@ -63,7 +63,7 @@ package struct LabRunner: Sendable {
   ///
   /// This includes hosts that are no longer in the topology.
   package func down() async throws {
-    guard TextFile.exists(lab.directory.path) else {
+    guard Files.exists(lab.directory.path) else {
       try await LocalCommand("sh", "-s").run(
         "remove the lab's network",
         input: LabNetwork.removalScript(lab: lab.names.lab)
@@ -105,15 +105,15 @@ package struct LabRunner: Sendable {
           var status = LabHostStatus(
             name: machine.name,
             address: machine.address,
-            state: TextFile.exists(directory.madeFrom) ? .stopped : .absent,
+            state: Files.exists(directory.madeFrom) ? .stopped : .absent,
             uptime: nil,
             cut: lab.fabric.ports(of: machine).map(\.interface).filter {
-              TextFile.exists(directory.cut($0))
+              Files.exists(directory.cut($0))
             }
           )
           if MachineProcess(at: directory)?.isAlive == true {
             status.state = try await lab.shell.answers(machine) ? .running : .starting
-            let booted = TextFile.read(directory.booted)?.split(separator: "\n").first.flatMap {
+            let booted = Files.text(directory.booted)?.split(separator: "\n").first.flatMap {
               Int($0)
             }
             status.uptime = booted.map { max(0, now - $0) }
@@ -171,7 +171,7 @@ package struct LabRunner: Sendable {
   /// With `losesDisk`, the disk is deleted too, and `up` creates a new machine with new keys.
   package func kill(host: String, losesDisk: Bool = false) async throws {
     let machine = try lab.machine(host)
-    guard TextFile.exists(lab.directory.path) else { return }
+    guard Files.exists(lab.directory.path) else { return }
     try await lab.locked {
       let directory = lab.directory.directory(of: machine.name)
       MachineProcess(at: directory)?.kill()

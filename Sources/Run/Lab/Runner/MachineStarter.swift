@@ -24,9 +24,9 @@ struct MachineStarter: Sendable {
     try await step(boot.description, host: machine.name, lab.progress) {
       try await LabControlGroups(lab: lab).remove(of: machine.name)
       for file in [directory.process, directory.log] { unlink(file) }
-      try TextFile.write(scripts.start, to: directory.startScript, mode: 0o755)
-      try TextFile.write(boot.script, to: directory.machineScript, mode: 0o755)
-      try await scripts.launch(underSystemd: TextFile.exists("/run/systemd/system"))
+      try Files.writeUnsynced(scripts.start, to: directory.startScript, mode: 0o755)
+      try Files.writeUnsynced(boot.script, to: directory.machineScript, mode: 0o755)
+      try await scripts.launch(underSystemd: Files.exists("/run/systemd/system"))
         .run("start the host", host: machine.name)
       try await wait(for: machine) { try await lab.shell.answers(machine) }
     }
@@ -68,6 +68,6 @@ struct MachineStarter: Sendable {
 
   /// The last lines of a machine's console.
   private func console(_ directory: MachineDirectory) -> String {
-    (TextFile.read(directory.log) ?? "").split(separator: "\n").suffix(8).joined(separator: "\n")
+    (Files.text(directory.log) ?? "").split(separator: "\n").suffix(8).joined(separator: "\n")
   }
 }

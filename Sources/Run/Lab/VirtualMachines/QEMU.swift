@@ -96,7 +96,7 @@ extension QEMU.Board {
 
   func missingPrerequisites(searchPath: String) -> [MissingPrerequisite] {
     let missing = Prerequisites.missing([(binary, self.package)], in: searchPath)
-    if TextFile.exists("/dev/net/tun") { return missing }
+    if Files.exists("/dev/net/tun") { return missing }
     return missing + [MissingPrerequisite(what: "the kernel has no /dev/net/tun: modprobe tun")]
   }
 
@@ -129,7 +129,7 @@ extension QEMU.Board {
   ///
   /// Inside another virtual machine, /dev/kvm may exist although guests hang or crash.
   func accelerator(in directory: String) async throws -> QEMU.Accelerator {
-    guard architecture.runsHere, TextFile.exists("/dev/kvm") else { return .emulation }
+    guard architecture.runsHere, Files.exists("/dev/kvm") else { return .emulation }
     return QEMU.Accelerator(after: try await LocalCommand(probe, directory: directory).outcome())
   }
 }

@@ -29,17 +29,7 @@ package struct AdoptedFiles {
   /// - Throws: `Failure` (`state`).
   package func write() throws {
     guard !settings.files.isEmpty else { return }
-    let path: String = directory + ClusterAdoption.directory
-    do {
-      try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
-    } catch {
-      throw Failure(
-        .state,
-        "cannot create the directory \(path)",
-        why: Failure.reason(of: error),
-        remedy: "move a file of that name away, or correct the permissions of its parent directory"
-      )
-    }
+    try Files.makeDirectory(directory + ClusterAdoption.directory)
     try AtomicFile.write(
       settings.files.map {
         (directory + $0, Array($1.utf8), settings.secrets.contains($0) ? 0o600 : 0o644)

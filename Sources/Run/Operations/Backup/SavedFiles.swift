@@ -30,9 +30,7 @@ package struct SavedFiles {
   }
 
   private func original(_ path: String) -> String {
-    let home = ProcessInfo.processInfo.environment["HOME"] ?? "/root"
-    let absolute = URL(filePath: spec).path
-    return ClusterSpec.resolved(path, besideSpec: absolute, home: home)
+    ClusterSpec.resolved(path, besideSpec: URL(filePath: spec).path, home: Files.home)
   }
 
   private func copy(_ path: String) -> String {
@@ -47,10 +45,7 @@ package struct SavedFiles {
   }
 
   private func save(_ paths: [String], preferring earlier: SavedFiles?) throws -> [String] {
-    try FileManager.default.createDirectory(
-      atPath: "\(directory)/\(Self.name)",
-      withIntermediateDirectories: true
-    )
+    try Files.makeDirectory("\(directory)/\(Self.name)")
     return try paths.compactMap { path in
       let kept: String? = earlier?.copy(path)
       let source: String = kept.flatMap { access($0, F_OK) == 0 ? $0 : nil } ?? original(path)
@@ -73,10 +68,7 @@ package struct SavedFiles {
       // A backup must not be able to write to arbitrary paths on this machine.
       guard !path.hasPrefix("/"), !path.hasPrefix("~/"), !path.split(separator: "/").contains("..")
       else { return "\(path) is missing; the backup has it in its directory \(Self.name)" }
-      try FileManager.default.createDirectory(
-        at: target.deletingLastPathComponent(),
-        withIntermediateDirectories: true
-      )
+      try Files.makeDirectory(target.path.parentDirectory)
       try Checkout(ofSpec: spec).ignoreSecrets(and: [path])
       try AtomicFile.write(Array(bytes), to: target.path)
       return "\(path) was restored from the backup"

@@ -54,7 +54,7 @@ package struct SecretDirectory: Sendable {
   }
 
   init(beside state: StateDirectory) throws {
-    var parent = String(state.path[..<(state.path.lastIndex(of: "/") ?? state.path.startIndex)])
+    var parent: String = state.path.parentDirectory
     let isNew: Bool = mkdir(parent, 0o700) == 0
     guard isNew || errno == EEXIST else {
       throw Self.failure(parent, remedy: "make the spec's directory writable")
@@ -65,9 +65,7 @@ package struct SecretDirectory: Sendable {
       prefix = "kubewright-work-"
       parent = getenv("TMPDIR").map { String(cString: $0) } ?? "/tmp"
     }
-    if !parent.hasPrefix("/") {
-      parent = "\(FileManager.default.currentDirectoryPath)/\(parent)"
-    }
+    parent = parent.absolutePath
     Self.removeAbandoned(prefix, in: parent)
     // Other users must not be able to guess the name.
     let directory = "\(parent)/\(prefix)\(getpid())-\(UUID().uuidString)"
@@ -88,8 +86,7 @@ package struct SecretDirectory: Sendable {
 
   /// Removes this user's directories whose process has ended, because they may hold keys.
   private static func removeAbandoned(_ prefix: String, in parent: String) {
-    let names = (try? FileManager.default.contentsOfDirectory(atPath: parent)) ?? []
-    for name in names where name.hasPrefix(prefix) {
+    for name in Files.names(in: parent) where name.hasPrefix(prefix) {
       var status = stat()
       guard let process = pid_t(name.dropFirst(prefix.count).prefix { $0 != "-" }),
         lstat("\(parent)/\(name)", &status) == 0, status.st_uid == geteuid(),

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Essentials
+import Platform
 import SystemPackage
 import Values
 
@@ -30,7 +31,7 @@ package struct Checkout: Sendable {
   /// Returns a path relative to the spec's directory, or else to `~/`, if it is inside one of them.
   func portable(
     _ path: String,
-    home: String = ProcessInfo.processInfo.environment["HOME"] ?? "/root"
+    home: String = Files.home
   ) -> String {
     guard !path.hasPrefix("~") else { return path }
     let absolute: String = path.hasPrefix("/") ? path : directory + path

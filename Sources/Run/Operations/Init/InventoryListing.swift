@@ -45,13 +45,10 @@ enum InventoryListing {
     let directory = try PrivateDirectory()
     defer { withExtendedLifetime(directory) {} }
     func write(_ text: String, _ name: String) throws -> String {
-      let file = URL(filePath: "\(directory.path)/\(name)")
-      try FileManager.default.createDirectory(
-        at: file.deletingLastPathComponent(),
-        withIntermediateDirectories: true
-      )
-      try AtomicFile.write(Array(text.utf8), to: file.path, isSynced: false)
-      return file.path
+      let file: String = "\(directory.path)/\(name)"
+      try Files.makeDirectory(file.parentDirectory)
+      try Files.writeUnsynced(text, to: file, mode: 0o600)
+      return file
     }
     for file in files where file.hasPlainVariables {
       if let name = file.pathInDirectory { _ = try write(file.text, "copy/\(name)") }

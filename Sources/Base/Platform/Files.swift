@@ -1,23 +1,43 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Essentials
-import Platform
 import SystemPackage
-import Values
+package import Values
 
-/// Reads, writes and moves files of the cache; readers never see a partial file.
-enum LocalFile {
-  /// Creates the directory `path` and its parents.
-  static func makeDirectory(_ path: String) throws {
+/// Reads, writes, moves and finds files on this machine; readers never see a partial file.
+package enum Files {
+  /// The user's home directory.
+  package static var home: String { ProcessInfo.processInfo.environment["HOME"] ?? "/root" }
+
+  /// Creates the directory `path` and its parents; with `isPrivate`, new ones get the mode 0700.
+  package static func makeDirectory(_ path: String, isPrivate: Bool = false) throws {
     do {
-      try FileManager.default.createDirectory(atPath: path, withIntermediateDirectories: true)
+      try FileManager.default.createDirectory(
+        atPath: path,
+        withIntermediateDirectories: true,
+        attributes: isPrivate ? [.posixPermissions: 0o700] : nil
+      )
     } catch {
-      throw Failure(.state, "cannot create the directory \(path)", why: Failure.reason(of: error))
+      throw Failure(
+        .state,
+        "cannot create the directory \(path)",
+        why: Failure.reason(of: error),
+        remedy: "move a file of that name away, or correct the permissions of its parent directory"
+      )
+    }
+  }
+
+  /// Creates the directory `path` and its parents, and sets its own mode even if it existed.
+  package static func makeDirectory(_ path: String, mode: Values.FileMode) throws {
+    try makeDirectory(path)
+    guard chmod(path, mode_t(mode.bits)) == 0 else {
+      let why: String = Errno(rawValue: errno).description
+      throw Failure(.state, "cannot set the mode of \(path)", why: why)
     }
   }
 
   /// Removes the file or directory at `path`, if there is one.
-  static func remove(_ path: String) throws {
+  package static func remove(_ path: String) throws {
     do {
       try FileManager.default.removeItem(atPath: path)
     } catch {
@@ -27,7 +47,7 @@ enum LocalFile {
     }
   }
 
-  static func read(_ path: String) throws -> [UInt8] {
+  package static func read(_ path: String) throws -> [UInt8] {
     do {
       let descriptor = try FileDescriptor.open(path, .readOnly)
       return try descriptor.closeAfter {
@@ -48,8 +68,13 @@ enum LocalFile {
     }
   }
 
+  /// Returns the text of a small file, also in `/proc`; nil if it cannot be read.
+  package static func text(_ path: String) -> String? {
+    FileManager.default.contents(atPath: path).map { String(decoding: $0, as: UTF8.self) }
+  }
+
   /// Returns the digest of the file at `path`, which may be larger than memory.
-  static func digest(of path: String) throws -> Digest {
+  package static func digest(of path: String) throws -> Digest {
     do {
       let descriptor = try FileDescriptor.open(path, .readOnly)
       return try descriptor.closeAfter {
@@ -65,19 +90,26 @@ enum LocalFile {
   }
 
   /// Writes `bytes` to `path` atomically.
-  static func write(_ bytes: [UInt8], to path: String) throws {
+  package static func write(_ bytes: [UInt8], to path: String) throws {
     try AtomicFile.write(bytes, to: path, mode: 0o644)
   }
 
+  /// Writes, atomically, a file that does not have to survive a power cut.
+  package static func writeUnsynced(_ text: String, to path: String, mode: Values.FileMode = 0o644)
+    throws
+  {
+    try AtomicFile.write(Array(text.utf8), to: path, mode: mode, isSynced: false)
+  }
+
   /// Moves the file or tree at `source` to `target` after syncing it to disk.
-  static func settle(_ source: String, at target: String) throws {
+  package static func settle(_ source: String, at target: String) throws {
     do { try Disk.settle(source, at: target) } catch {
       throw Failure(.state, "cannot move \(source) to \(target)", why: Failure.reason(of: error))
     }
   }
 
   /// Moves the directory at `source` to `target`, which must not exist.
-  static func move(_ source: String, to target: String) throws {
+  package static func move(_ source: String, to target: String) throws {
     guard rename(source, target) == 0 else {
       throw Failure(
         .state,
@@ -88,7 +120,7 @@ enum LocalFile {
   }
 
   /// Makes `path` a symbolic link to `target`.
-  static func link(_ path: String, to target: String) throws {
+  package static func link(_ path: String, to target: String) throws {
     try remove(path)
     guard symlink(target, path) == 0 else {
       throw Failure(
@@ -99,72 +131,28 @@ enum LocalFile {
     }
   }
 
-  static func isLink(_ path: String) -> Bool {
+  package static func isLink(_ path: String) -> Bool {
     var status = stat()
     return lstat(path, &status) == 0 && status.st_mode & S_IFMT == S_IFLNK
   }
 
   /// Returns the sorted names in the directory at `path`; empty if there is no directory.
-  static func names(in path: String) -> [String] {
+  package static func names(in path: String) -> [String] {
     ((try? FileManager.default.contentsOfDirectory(atPath: path)) ?? []).sorted()
   }
 
-  static func exists(_ path: String) -> Bool {
-    var status = stat()
-    return stat(path, &status) == 0
+  package static func exists(_ path: String) -> Bool { PathKind(at: path) != nil }
+
+  /// Returns the path of the command `name` in `searchPath`, which has the syntax of PATH.
+  package static func executable(_ name: String, in searchPath: String) -> String? {
+    searchPath.split(separator: ":").map { "\($0)/\(name)" }
+      .first { PathKind(at: $0) == .file && access($0, X_OK) == 0 }
   }
 
   /// Returns the free bytes on the disk that holds `path`.
-  static func freeBytes(at path: String) -> Int? {
+  package static func freeBytes(at path: String) -> Int? {
     var status = statvfs()
     guard statvfs(path, &status) == 0 else { return nil }
     return Int(status.f_bavail) * Int(status.f_frsize)
-  }
-}
-
-/// Prevents two runs from fetching or building the same files at once.
-enum CacheLock {
-  /// Builds have their own lock, because they take so long that downloads must not wait for them.
-  enum Work: String {
-    case downloads = "lock"
-    case builds = "build.lock"
-  }
-
-  /// Runs `body` with the lock that `cache` has for `work`.
-  /// - Throws: `Failure(.state)` if the lock cannot be opened, `CancellationError`, and errors of
-  ///   `body`.
-  static func hold<Result>(
-    _ cache: String,
-    for work: Work = .downloads,
-    progress: ArtifactEventSink,
-    _ body: () async throws -> Result
-  ) async throws -> Result {
-    try LocalFile.makeDirectory(cache)
-    var hasSaid = false
-    return try await FileLock.hold("\(cache)/\(work.rawValue)") {
-      if !hasSaid {
-        let verb: String = work == .builds ? "builds" : "fetches"
-        await progress(.note("waiting for another run that \(verb) binaries"))
-      }
-      hasSaid = true
-    } body: {
-      try await body()
-    }
-  }
-}
-
-/// A file's size and modification time, which show whether it has changed.
-struct FileStatus: Sendable, Equatable, Codable {
-  /// In bytes.
-  var size: Int
-  /// Nanoseconds since 1970.
-  var modified: Int
-
-  /// Reads the status of the regular file at `path`; nil if there is none.
-  init?(of path: String) {
-    var status = stat()
-    guard stat(path, &status) == 0, status.st_mode & S_IFMT == S_IFREG else { return nil }
-    size = Int(status.st_size)
-    modified = status.modified
   }
 }
