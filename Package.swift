@@ -228,7 +228,7 @@ let package = Package(
     // Runs disposable test hosts on one machine, from a topology file.
     .target(
       name: "Lab",
-      dependencies: ["Essentials", "Values", "Platform", "Artifacts", "YAML"],
+      dependencies: ["Essentials", "Values", "Platform", "Artifacts", "YAML", "Spec"],
       plugins: ["Embed"]
     ),
     // Embeds the commit for `kubewright version`: Swift has no build-time constants.

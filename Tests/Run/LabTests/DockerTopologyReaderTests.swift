@@ -234,7 +234,7 @@ import Values
     ),
     ("[{endpoint: [\"a:eth1\", \"b:eth1\"]}]", "did you mean 'endpoints'?"),
     ("[]", "3:8: error: links: a lab needs at least one link"),
-    ("{}", "3:8: error: links: a list is needed here"),
+    ("{}", "3:8: error: links: must be a list, not a mapping"),
     (
       "[{endpoints: [\"a:eth1\", \"b:eth1\"]}]\nkubewright: {machines: {\"c*\": {}}}",
       "4:25: error: kubewright.machines: no link names a device 'c*'"
@@ -283,8 +283,8 @@ import Values
       "VERSION: 1\nlinks: []",
       "1:10: error: VERSION: version '1' of docker-topo's format is not supported (allowed: 2)"
     ),
-    ("links: [{endpoints: [\"a:eth1\", \"b:eth1\"]}]", "1:1: error: the key 'VERSION' is missing"),
-    ("VERSION: 2", "the key 'links' is missing"),
+    ("links: [{endpoints: [\"a:eth1\", \"b:eth1\"]}]", "1:1: error: VERSION: is missing"),
+    ("VERSION: 2", "links: is missing"),
     ("VERSION: 2\nlinks: [{endpoints: &x [*x]}]", "error:"),
   ])
   func reportsMissingKeys(text: String, expected: String) {

@@ -116,7 +116,7 @@ import Values
   /// Errors below `spec:`, which is the fifth line, and their messages.
   @Test(arguments: [
     ("hosts: []", "5:10: error: spec.hosts: a lab needs at least one host"),
-    ("hosts: {name: a}", "5:10: error: spec.hosts: a list is needed here"),
+    ("hosts: {name: a}", "5:10: error: spec.hosts: must be a list, not a mapping"),
     ("hosts: [{name: A_b}]", "5:18: error: spec.hosts[0].name: 'A_b' is not a host name"),
     ("hosts: [{name: -a}]", "5:18: error: spec.hosts[0].name: '-a' is not a host name"),
     (
@@ -124,10 +124,11 @@ import Values
       "5:18: error: spec.hosts[0].name: 'a2345678901234567890123456789012345678901234567x' is longer"
     ),
     ("hosts: [{name: a}, {name: a}]", "5:29: error: spec.hosts[1].name: the name 'a' is used"),
-    ("hosts: [{nam: a}]", "5:12: error: spec.hosts[0]: unknown key 'nam'"),
+    ("hosts: [{nam: a}]", "5:12: error: spec.hosts[0].nam: is unknown"),
     ("hosts: [{nam: a}]", "did you mean 'name'?"),
-    ("hosts: [{nam: a}]", "5:11: error: spec.hosts[0]: the key 'name' is missing"),
-    ("hosts: [{name: [a]}]", "5:18: error: spec.hosts[0].name: one word is needed here"),
+    ("hosts: [{nam: a}]", "5:11: error: spec.hosts[0].name: is missing"),
+    ("hosts: [{name: [a]}]", "5:18: error: spec.hosts[0].name: must be one word, not a list"),
+    ("hosts: [a]", "5:11: error: spec.hosts[0]: must be a mapping"),
     (
       "hosts: [{name: a, address: 10.0.0.1}]",
       "5:30: error: spec.hosts[0].address: 10.0.0.1 is outside the management network 172.30.77.0/24"

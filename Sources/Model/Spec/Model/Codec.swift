@@ -1,13 +1,13 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Values
-import YAML
+package import Values
+package import YAML
 
 /// Reads and writes values of one type, and describes what the file may contain for them.
-struct Codec<Value: Sendable>: Sendable {
+package struct Codec<Value: Sendable>: Sendable {
   let shape: Shape
   /// Decodes a node; returns nil after recording an error.
-  let read: @Sendable (YAMLNode, SpecPath, inout DecodingContext) -> Value?
+  package let read: @Sendable (YAMLNode, SpecPath, inout DecodingContext) -> Value?
   let write: @Sendable (Value) -> JSONValue
 
   /// This codec, for a string that can be a path on the operator's machine.
@@ -31,7 +31,7 @@ struct Codec<Value: Sendable>: Sendable {
 }
 
 /// Why a text is not valid for its key.
-struct ParseError: Error {
+package struct ParseError: Error {
   let message: String
   let allowed: [String]
   let suggestion: String?
@@ -47,7 +47,7 @@ extension Codec where Value: CustomStringConvertible {
   /// A string that `parse` accepts; a nil result only means that the string has the wrong format.
   ///
   /// `pattern` is for editors: the decoder checks more than a regular expression can.
-  static func text(
+  package static func text(
     _ noun: String,
     example: String,
     pattern: String,
@@ -179,7 +179,7 @@ extension Codec where Value == Bool {
 extension DecodingContext {
   /// Returns a node's scalar value; records an error and returns nil if the node is empty or not a
   /// scalar.
-  mutating func scalar(
+  package mutating func scalar(
     _ node: YAMLNode,
     _ path: SpecPath,
     expected noun: String,
@@ -205,7 +205,16 @@ extension DecodingContext {
     noun: String,
     _ choices: [Choice]
   ) {
-    let words = choices.map(\.word)
+    reject(path, at: position, word: word, noun: noun, among: choices.map(\.word))
+  }
+
+  package mutating func reject(
+    _ path: SpecPath,
+    at position: SourcePosition,
+    word: String,
+    noun: String,
+    among words: [String]
+  ) {
     reject(
       path,
       at: position,

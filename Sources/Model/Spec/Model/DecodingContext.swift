@@ -1,10 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import Values
+package import Values
 
 /// The state and diagnostics of one decoding pass over a file.
-struct DecodingContext {
-  private(set) var diagnostics: [Diagnostic] = []
+package struct DecodingContext {
+  package private(set) var diagnostics: [Diagnostic] = []
   private(set) var places: [SpecPath: SourcePosition]
   private var broken: Set<SpecPath> = []
   /// Values that rules cannot validate until the hosts' addresses are known.
@@ -21,11 +21,11 @@ struct DecodingContext {
   /// An error in a value that many hosts inherit is reported once.
   private var said: Set<Diagnostic> = []
 
-  init(start: SourcePosition) {
+  package init(start: SourcePosition) {
     places = [SpecPath(): start]
   }
 
-  var hasErrors: Bool { diagnostics.contains { $0.severity == .error } }
+  package var hasErrors: Bool { diagnostics.contains { $0.severity == .error } }
 
   /// Records the position of the value at `path`.
   mutating func note(_ path: SpecPath, at position: SourcePosition) {
@@ -91,7 +91,7 @@ struct DecodingContext {
   }
 
   /// Adds a diagnostic of another pass over the same file.
-  mutating func add(_ diagnostic: Diagnostic) { diagnostics.append(diagnostic) }
+  package mutating func add(_ diagnostic: Diagnostic) { diagnostics.append(diagnostic) }
 
   /// Warns that the value at `path` is valid but probably unintended.
   mutating func warning(_ path: SpecPath, _ message: String) {
@@ -99,7 +99,7 @@ struct DecodingContext {
   }
 
   /// Reports that the value at `path` is valid on its own but conflicts with other values.
-  mutating func error(
+  package mutating func error(
     _ path: SpecPath,
     at position: SourcePosition? = nil,
     _ message: String,

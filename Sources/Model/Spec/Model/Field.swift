@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Values
-import YAML
+package import YAML
 
 /// One key of a mapping: its name, description, target and codec, and the effect of changing it.
 ///
@@ -238,7 +238,7 @@ extension DecodingContext {
 
   /// Returns the entries of a mapping, each key once; records an error and returns nil for any
   /// other node.
-  mutating func entries(of node: YAMLNode, _ path: SpecPath) -> [YAMLEntry]? {
+  package mutating func entries(of node: YAMLNode, _ path: SpecPath) -> [YAMLEntry]? {
     guard case .mapping(let entries) = node.content else {
       reject(
         path,

@@ -39,6 +39,9 @@ package struct SpecPath: Sendable, Hashable, CustomStringConvertible {
       case .index(let index): text += "[\(index)]"
       case .key(let key) where key.utf8.allSatisfy({ $0.isLetter || $0.isDigit || $0 == 45 }):
         text += text.isEmpty ? key : ".\(key)"
+      // Such as `CONF_DIR` in a topology file.
+      case .key(let key) where text.isEmpty && key.utf8.allSatisfy({ $0.isLetter || $0 == 95 }):
+        text = key
       case .key(let key): text += "[\(Excerpt.quoted(key))]"
       }
     }

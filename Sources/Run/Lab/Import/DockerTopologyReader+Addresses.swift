@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Spec
 import Values
+import YAML
 
 extension DockerTopologyReader {
   /// The first automatic address, as an offset in the management network: the operator has the one
@@ -13,13 +15,13 @@ extension DockerTopologyReader {
     if let entry { return document.management(entry) ?? Topology.standardManagement }
     let endpoints = cabling.filter(\.isManagement).flatMap(\.ends)
     if let end = endpoints.first(where: { $0.address != nil }), let address = end.address {
-      guard let problem = TopologyDocument.managementProblem(address.network) else {
+      guard let problem = DecodingContext.managementProblem(address.network) else {
         return address.network
       }
       document.error(at: end.entry, problem.message, allowed: problem.allowed)
     }
     if let configured = devices.lazy.compactMap({ $0.configuration.management }).first {
-      guard let problem = TopologyDocument.managementProblem(configured.value.network) else {
+      guard let problem = DecodingContext.managementProblem(configured.value.network) else {
         return configured.value.network
       }
       report(.error, configured.position, problem.message)
@@ -32,7 +34,7 @@ extension DockerTopologyReader {
     cabling.map { cabling in
       var link = NetworkLink([])
       for end in cabling.ends {
-        var position = document.position(of: end.entry)
+        var position = end.entry.node.position
         var address = end.address
         let configured = devices.first { $0.name == end.device }?.configuration.interfaces.first {
           $0.name == end.interface && $0.kind == .ethernet
@@ -75,7 +77,7 @@ extension DockerTopologyReader {
     for device in devices {
       var given: SwitchConfiguration.Located<InterfaceAddress>?
       if let end = ends.first(where: { $0.device == device.name }), let address = end.address {
-        given = .init(value: address, position: document.position(of: end.entry))
+        given = .init(value: address, position: end.entry.node.position)
       }
       guard let given = given ?? device.configuration.management else { continue }
       if given.value.network != management {

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Spec
 import Values
+import YAML
 
 extension DockerTopologyReader {
   private static let systems = [Machine.System.linux, .eos, .eosVM, .sshd].map {
@@ -11,14 +13,16 @@ extension DockerTopologyReader {
   mutating func applySettings(_ entry: Entry?) {
     for index in devices.indices { devices[index].settings = .standard(for: devices[index].name) }
     guard let entry else { return }
-    for (key, pattern, value) in document.pairs(of: entry) {
-      let settings = settings(value)
+    for member in document.entries(of: entry.node, entry.path) ?? [] {
+      let pattern: String = member.key
+      let settings = settings(entry[member])
       let matching = devices.indices.filter {
         MachineSettings.matches(devices[$0].name, pattern: pattern.lowercased())
       }
       if matching.isEmpty {
         document.error(
-          at: key,
+          entry.path,
+          at: member.keyPosition,
           "no link names a device '\(pattern)'",
           suggestion: NearestSpelling.of(pattern, among: devices.map(\.spelling))
         )
@@ -56,7 +60,7 @@ extension DockerTopologyReader {
   /// docker-topo would start the switch silently.
   mutating func readConfigurations(_ entry: Entry?, prefix: String) {
     let given = entry.flatMap { document.text(of: $0) }
-    let directory = Self.path(given ?? "config", beside: document.file)
+    let directory = Self.path(given ?? "config", beside: file)
     guard files.isDirectory(directory) else {
       if let entry, given != nil { document.error(at: entry, "there is no directory \(directory)") }
       return
@@ -85,7 +89,7 @@ extension DockerTopologyReader {
         continue
       }
       let (configuration, diagnostics) = SwitchConfigurationParser.parse(text, file: file)
-      document.report(diagnostics)
+      for diagnostic in diagnostics { document.add(diagnostic) }
       devices[index].configuration = configuration
     }
     checkHostNames()
@@ -116,7 +120,7 @@ extension DockerTopologyReader {
     _ position: SourcePosition,
     _ message: String
   ) {
-    document.report([Diagnostic(severity, at: position, message)])
+    document.add(Diagnostic(severity, at: position, message))
   }
 
   /// Returns a path from a file relative to the working directory.

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Spec
 import Values
 import YAML
 
@@ -8,7 +9,7 @@ import YAML
 /// The links define the machines. A machine's configuration is the file `PREFIX_NAME` or `NAME` in
 /// `CONF_DIR`.
 struct DockerTopologyReader {
-  typealias Entry = TopologyDocument.Entry
+  typealias Entry = TopologyEntry
 
   enum Driver {
     case veth
@@ -48,7 +49,8 @@ struct DockerTopologyReader {
   /// names.
   private static let unsupportedKinds = ["csr", "cvp", "vmx", "xrv"]
 
-  var document: TopologyDocument
+  var document: DecodingContext
+  let file: String
   let files: TopologyFiles
   var rules = TopologyRules()
   /// In the order in which links name them.
@@ -67,7 +69,9 @@ struct DockerTopologyReader {
       required: ["VERSION", "links"]
     )
     for key in Self.ignoredKeys {
-      if let entry = fields[key] { document.warn(at: entry, "ignored: it has no meaning in a lab") }
+      guard let entry = fields[key] else { continue }
+      let message: String = "ignored: it has no meaning in a lab"
+      document.error(entry.path, at: entry.node.position, message, severity: .warning)
     }
     if let entry = fields["VERSION"], let version = document.text(of: entry), version != "2" {
       document.error(
@@ -100,7 +104,7 @@ struct DockerTopologyReader {
 
   /// The file's name up to the first dot, which is docker-topo's default prefix.
   private var fileStem: String {
-    let name = document.file.split(separator: "/").last ?? ""
+    let name = file.split(separator: "/").last ?? ""
     return String(name.prefix { $0 != "." })
   }
 

@@ -1,6 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Spec
 package import Values
+import YAML
 
 extension Topology {
   /// Reads a topology file, and returns all errors at once, in the order of the file.
@@ -12,11 +14,17 @@ extension Topology {
     file: String,
     files: TopologyFiles = .onDisk
   ) -> (Topology?, [Diagnostic]) {
-    var document = TopologyDocument(file: file)
-    guard let root = document.parse(text) else { return (nil, document.diagnostics) }
+    let start = SourcePosition(file: file, line: 1, column: 1)
+    let node: YAMLNode?
+    do throws(YAMLError) { node = try YAMLReader.document(text, file: file) } catch {
+      return (nil, [error.diagnostic])
+    }
+    guard let node else { return (nil, [Diagnostic(.error, at: start, "the file is empty")]) }
+    let root = TopologyEntry(node: node, path: SpecPath())
+    var document = DecodingContext(start: start)
     let topology: Topology?
     if DockerTopologyReader.isForm(of: root) {
-      var reader = DockerTopologyReader(document: document, files: files)
+      var reader = DockerTopologyReader(document: document, file: file, files: files)
       topology = reader.read(root)
       document = reader.document
     } else {
@@ -27,13 +35,13 @@ extension Topology {
     let diagnostics = document.diagnostics.enumerated().sorted {
       ($0.element.position, $0.offset) < ($1.element.position, $1.offset)
     }.map(\.element)
-    return (diagnostics.contains { $0.severity == .error } ? nil : topology, diagnostics)
+    return (document.hasErrors ? nil : topology, diagnostics)
   }
 }
 
 /// Reads Kubewright's own topology format, `kind: Topology`.
 struct TopologyReader {
-  private typealias Entry = TopologyDocument.Entry
+  private typealias Entry = TopologyEntry
 
   /// The first automatic address, as an offset in the management network.
   private static let firstOffset: UInt32 = 11
@@ -45,16 +53,16 @@ struct TopologyReader {
 
   private static let distributions = Distribution.allCases.map { (name: $0.rawValue, value: $0) }
 
-  var document: TopologyDocument
+  var document: DecodingContext
   private var rules = TopologyRules()
   /// Whether the shared userland sets a release.
   private var namesRelease = false
 
-  init(document: TopologyDocument) {
+  init(document: DecodingContext) {
     self.document = document
   }
 
-  mutating func read(_ root: TopologyDocument.Entry) -> Topology? {
+  mutating func read(_ root: TopologyEntry) -> Topology? {
     let fields = document.fields(
       of: root,
       known: ["apiVersion", "kind", "metadata", "spec"],
@@ -167,7 +175,9 @@ struct TopologyReader {
         machine.memory = document.memory(entry)
       }
       if let entry = fields["address"] {
-        let parsed = document.value(of: entry, expected: "an IPv4 address") { IPAddress.ipv4($0) }
+        let parsed = document.value(of: entry, "an IPv4 address", example: "172.30.77.11") {
+          IPAddress.ipv4($0)
+        }
         if let address = parsed {
           machine.address = address
           if let problem = rules.claim(address, of: name, in: management) {

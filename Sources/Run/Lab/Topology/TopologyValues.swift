@@ -1,22 +1,23 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Spec
 import Values
 import YAML
 
 /// Values that both formats of topology files have.
-extension TopologyDocument {
+extension DecodingContext {
   /// The allowed prefix lengths of management networks: others are too small, or larger than any
   /// lab needs.
   private static let managementPrefixes = 16...29
 
-  mutating func hostName(_ entry: Entry) -> String? {
+  mutating func hostName(_ entry: TopologyEntry) -> String? {
     guard let text = text(of: entry) else { return nil }
     guard let problem = NameRules.hostProblem(text) else { return text }
     error(at: entry, problem)
     return nil
   }
 
-  mutating func architecture(_ entry: Entry) -> Architecture? {
+  mutating func architecture(_ entry: TopologyEntry) -> Architecture? {
     // 32-bit x86 has different names in Go and in Debian.
     oneOf(
       [("amd64", .amd64), ("386", .x86), ("i386", .x86), ("arm64", .arm64), ("arm", .arm)],
@@ -28,51 +29,43 @@ extension TopologyDocument {
   /// Returns the value whose name is the entry's text.
   mutating func oneOf<Value>(
     _ values: [(name: String, value: Value)],
-    _ entry: Entry,
+    _ entry: TopologyEntry,
     what: String
   ) -> Value? {
     guard let text = text(of: entry) else { return nil }
     if let match = values.first(where: { $0.name == text }) { return match.value }
-    error(
-      at: entry,
-      "'\(text)' is not \(what)",
-      allowed: values.map(\.name),
-      suggestion: NearestSpelling.of(text, among: values.map(\.name))
-    )
+    reject(entry.path, at: entry.node.position, word: text, noun: what, among: values.map(\.name))
     return nil
   }
 
-  mutating func release(_ entry: Entry) -> String? {
-    value(of: entry, expected: "a release's code name") { NameRules.isRelease($0) ? $0 : nil }
-  }
-
-  mutating func packages(_ entry: Entry) -> [String] {
-    items(of: entry).compactMap { item in
-      value(of: item, expected: "a package's name") { NameRules.isPackage($0) ? $0 : nil }
+  mutating func release(_ entry: TopologyEntry) -> String? {
+    value(of: entry, "a release's code name", example: "bookworm") {
+      NameRules.isRelease($0) ? $0 : nil
     }
   }
 
-  mutating func kernelArguments(_ entry: Entry) -> [String] {
+  mutating func packages(_ entry: TopologyEntry) -> [String] {
     items(of: entry).compactMap { item in
-      value(of: item, expected: "one argument for the kernel, such as cgroup_disable=pids") {
+      value(of: item, "a package's name", example: "curl") { NameRules.isPackage($0) ? $0 : nil }
+    }
+  }
+
+  mutating func kernelArguments(_ entry: TopologyEntry) -> [String] {
+    items(of: entry).compactMap { item in
+      value(of: item, "one argument for the kernel", example: "cgroup_disable=pids") {
         NameRules.isKernelArgument($0) ? $0 : nil
       }
     }
   }
 
-  mutating func memory(_ entry: Entry) -> Int? {
-    value(
-      of: entry,
-      expected: "an amount of memory, 64Mi or more, such as 2Gi",
-      parse: MemoryAmount.parse
-    )
+  mutating func memory(_ entry: TopologyEntry) -> Int? {
+    value(of: entry, "an amount of memory, 64Mi or more", example: "2Gi") { MemoryAmount.parse($0) }
   }
 
-  mutating func management(_ entry: Entry) -> CIDR? {
-    let parsed = value(
-      of: entry,
-      expected: "an IPv4 network such as \(Topology.standardManagement)"
-    ) { CIDR($0).flatMap { $0.family == .ipv4 ? $0 : nil } }
+  mutating func management(_ entry: TopologyEntry) -> CIDR? {
+    let parsed = value(of: entry, "an IPv4 network", example: "\(Topology.standardManagement)") {
+      CIDR($0).flatMap { $0.family == .ipv4 ? $0 : nil }
+    }
     guard let network = parsed else { return nil }
     if let problem = Self.managementProblem(network) {
       error(at: entry, problem.message, allowed: problem.allowed)
@@ -91,7 +84,7 @@ extension TopologyDocument {
   }
 
   /// Returns the parts of `HOST:INTERFACE[:ADDRESS/LENGTH]`.
-  mutating func endpoint(_ entry: Entry, host: String) -> [String]? {
+  mutating func endpoint(_ entry: TopologyEntry, host: String) -> [String]? {
     guard let text = text(of: entry) else { return nil }
     let parts = text.split(separator: ":", omittingEmptySubsequences: false).map(String.init)
     if (2...3).contains(parts.count) { return parts }
@@ -102,7 +95,7 @@ extension TopologyDocument {
     return nil
   }
 
-  mutating func interfaceAddress(_ text: String, at entry: Entry) -> InterfaceAddress? {
+  mutating func interfaceAddress(_ text: String, at entry: TopologyEntry) -> InterfaceAddress? {
     switch InterfaceAddress.parse(text) {
     case .success(let address): return address
     case .failure(let problem):
@@ -113,19 +106,19 @@ extension TopologyDocument {
 
   /// Returns a mapping's fields, which are copied to the cluster's spec; fields that the lab sets
   /// itself are errors.
-  mutating func specFields(_ entry: Entry, without written: [String]) -> [SpecField] {
+  mutating func specFields(_ entry: TopologyEntry, without written: [String]) -> [SpecField] {
     var fields: [SpecField] = []
-    for (key, name, value) in pairs(of: entry) {
+    for member in entries(of: entry.node, entry.path) ?? [] {
+      let name: String = member.key
+      let alone = YAMLNode(content: .mapping([YAMLEntry(name, member.value)]))
       if written.contains(name) {
-        error(at: key, "'\(name)' cannot be set here, because the lab writes it")
-      } else if fields.contains(where: { $0.key == name }) {
-        error(at: key, "the key '\(name)' appears twice")
-      } else if let text = YAMLWriter.text(
-        of: YAMLNode(content: .mapping([YAMLEntry(name, value.node)]))
-      ) {
+        let message: String = "'\(name)' cannot be set here, because the lab writes it"
+        error(entry.path, at: member.keyPosition, message)
+      } else if let text = YAMLWriter.text(of: alone) {
         fields.append(SpecField(key: name, text: text))
       } else {
-        error(at: key, "the value of '\(name)' cannot be copied to the cluster's spec")
+        let message: String = "the value of '\(name)' cannot be copied to the cluster's spec"
+        error(entry.path, at: member.keyPosition, message)
       }
     }
     return fields
