@@ -98,7 +98,7 @@ let package = Package(
     .target(
       name: "Components",
       dependencies: [
-        "Essentials", "Values", "Spec", "Catalog", "Facts", "PKI", "Resources", crypto,
+        "Essentials", "Values", "Manifests", "Spec", "Catalog", "Facts", "PKI", "Resources", crypto,
       ],
       plugins: ["Embed"]
     ),
@@ -111,7 +111,8 @@ let package = Package(
     .target(
       name: "Planner",
       dependencies: [
-        "Essentials", "Values", "Catalog", "Spec", "Facts", "PKI", "Resources", "Components",
+        "Essentials", "Values", "Manifests", "Catalog", "Spec", "Facts", "PKI", "Resources",
+        "Components",
       ]
     ),
     // Plans changes to API objects and nodes from their desired and live state.
@@ -194,7 +195,8 @@ let package = Package(
     .target(
       name: "Verify",
       dependencies: [
-        "Essentials", "Values", "Spec", "Facts", "Components", "PKI", "Transport", "ClusterAPI",
+        "Essentials", "Values", "Manifests", "Spec", "Facts", "Components", "PKI", "Transport",
+        "ClusterAPI",
         "Engine", "YAML",
       ],
       plugins: ["Embed"]
@@ -374,7 +376,7 @@ let package = Package(
     .testTarget(
       name: "PlannerTests",
       dependencies: [
-        "Essentials", "Values", "Spec", "Facts", "Resources", "Components", "Planner",
+        "Essentials", "Values", "Manifests", "Spec", "Facts", "Resources", "Components", "Planner",
         "TestSupport",
         "TestTraits",
       ]
@@ -446,7 +448,8 @@ let package = Package(
     .testTarget(
       name: "VerifyTests",
       dependencies: [
-        "Essentials", "Values", "Spec", "PKI", "Components", "Transport", "ClusterAPI", "Engine",
+        "Essentials", "Values", "Manifests", "Spec", "PKI", "Components", "Transport", "ClusterAPI",
+        "Engine",
         "Verify",
         "Facts", "TestSupport", "TestTraits",
       ]

@@ -52,7 +52,7 @@ struct CRDUpdate: Sendable {
   /// If the release is not due for an install or upgrade, the annotation is set only if the live
   /// CRD already has it.
   func marked(isDue: Bool) -> APIObject {
-    let previous = live?["metadata"]?["annotations"]?[Self.versionKey]?.string
+    let previous = live.map(ObjectView.init)?.annotation(Self.versionKey)
     guard isDue || previous != nil, let version = chart.version else { return wanted }
     return wanted.annotated([Self.versionKey: version])
   }

@@ -133,8 +133,8 @@ extension GeneratedValues.Versions {
 
   /// Whether an interrupted run has already restarted this workload's pods for this release.
   fileprivate var hasRestarted: Bool {
-    let mark = live?["metadata"]?["annotations"]?[Self.restartKey]
-    return mark != nil && mark == first.content["metadata"]?["annotations"]?[Self.restartKey]
+    let mark = live.map(ObjectView.init)?.annotation(Self.restartKey)
+    return mark != nil && mark == first.view.annotation(Self.restartKey)
   }
 
   /// Adds the annotations that later runs need; `due` is the release's digest if this run installs
@@ -145,7 +145,7 @@ extension GeneratedValues.Versions {
     }
     var marks: [String: String] = [:]
     for key in [Self.restartKey, APIObject.generatedKey] {
-      marks[key] = live?["metadata"]?["annotations"]?[key]?.string
+      marks[key] = live.map(ObjectView.init)?.annotation(key)
     }
     if let due, checksums(first.content) != checksums(second) { marks[Self.restartKey] = due.hex }
     if first.isSecret, live == nil, first.content != second {

@@ -16,7 +16,7 @@ extension PresetUpgradeCheck {
   /// The value is read from the cluster, so it is not part of the chart's digest.
   func compatibility(with live: JSONValue?, besides own: JSONValue) -> JSONValue {
     guard let key = release.compatibilityValue, own[key] == nil, let live else { return [:] }
-    let noted: String? = live["metadata"]?["annotations"]?[Self.firstMinorKey]?.string
+    let noted: String? = ObjectView(live).annotation(Self.firstMinorKey)
     guard let first = noted.flatMap({ Minor($0) }) ?? Self.minor(of: live) else { return [:] }
     return .object([key: .string(first.description)])
   }

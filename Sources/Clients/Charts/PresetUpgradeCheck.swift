@@ -136,7 +136,7 @@ struct PresetUpgradeCheck: Sendable {
     let twin: APIObject? = (live + others).first { object in
       object.kind == kind && !isWorkload(object)
         && object.release != "\(preset.namespace)/\(release.name)"
-        && object.content["metadata"]?["labels"]?[label.key]?.string == label.value
+        && object.view.label(label.key) == label.value
     }
     guard let twin else { return }
     throw Failure(

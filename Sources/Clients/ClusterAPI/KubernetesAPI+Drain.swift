@@ -7,7 +7,7 @@ package import Values
 extension KubernetesAPI {
   /// Returns the pods of a node.
   package func pods(on node: String) async throws -> [NodePod] {
-    try await skim("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)") { NodePod($0) }
+    try await skim("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)") { NodePod(PodView($0)) }
   }
 
   /// Returns up to 100 pods that their kubelets should have removed at least 10 s before `now`.
@@ -15,7 +15,7 @@ extension KubernetesAPI {
     try await pods(limit: 100) { object in
       let pod = NodePod(object)
       return pod.isOverdue(at: now, bySeconds: 10) && !pod.awaitsFinalizer
-    }.map { NodePod($0) }
+    }.map(NodePod.init)
   }
 
   /// Evicts a pod, or returns why the eviction is denied for now, such as a disruption budget.
@@ -63,8 +63,7 @@ extension KubernetesAPI {
 
   /// Returns the volumes that the kubelet of a node has not released yet.
   package func volumesInUse(on node: String) async throws -> [String] {
-    let status = try await get("/api/v1/nodes/\(node)")?["status"]
-    return (status?["volumesInUse"]?.array ?? []).compactMap(\.string)
+    try await get("/api/v1/nodes/\(node)").map(NodeView.init)?.volumesInUse ?? []
   }
 
   /// Cordons a node, unless it is already cordoned.

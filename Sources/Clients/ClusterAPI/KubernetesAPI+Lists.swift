@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Manifests
 package import Values
 
 extension KubernetesAPI {
@@ -49,22 +50,20 @@ extension KubernetesAPI {
   /// Returns the pods that pass a test of their metadata, for which there is no selector.
   ///
   /// It lists the metadata of all pods, and reads only those that pass.
-  package func pods(limit: Int = .max, where passes: (JSONValue) -> Bool) async throws
-    -> [JSONValue]
-  {
+  package func pods(limit: Int = .max, where passes: (PodView) -> Bool) async throws -> [PodView] {
     let listed: [NodePod?] = try await listMetadata("/api/v1/pods") {
-      passes($0) ? NodePod($0) : nil
+      passes(PodView($0)) ? NodePod(PodView($0)) : nil
     }
     let chosen: [NodePod] = Array(listed.compactMap(\.self).prefix(limit))
     let whole: [JSONValue?] = try await chosen.concurrentMap(limit: 16) {
       try await get("/api/v1/namespaces/\($0.namespace)/pods/\($0.name)")
     }
-    return whole.compactMap(\.self).filter(passes)
+    return whole.compactMap(\.self).map(PodView.init).filter(passes)
   }
 
   /// Returns all nodes, sorted by name.
   package func nodes() async throws -> [NodeStatus] {
-    try await skim("/api/v1/nodes") { NodeStatus($0) }.sorted { $0.name < $1.name }
+    try await skim("/api/v1/nodes") { NodeStatus(NodeView($0)) }.sorted { $0.name < $1.name }
   }
 
   package static let serverEndpoints: String = "/api/v1/namespaces/default/endpoints/kubernetes"

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Essentials
+import Manifests
 package import Values
 
 extension KubernetesAPI {
@@ -32,8 +33,8 @@ extension KubernetesAPI {
 
   private func update(_ request: JSONValue, status: JSONValue) async throws -> Bool {
     // Unlike other object names, CertificateSigningRequest names may contain `?` and spaces.
-    let name = (request["metadata"]?["name"]?.string ?? "").percentEncoded
-    let version = request["metadata"]?["resourceVersion"] ?? .null
+    let name = ObjectView(request).name.percentEncoded
+    let version = ObjectView(request).resourceVersion.map(JSONValue.string) ?? .null
     do {
       return try await merge(
         ["metadata": ["resourceVersion": version], "status": status],

@@ -121,7 +121,7 @@ package struct KubernetesAPI: Sendable {
   /// Returns a node, or nil if it has not registered.
   /// - Throws: `Failure` (`invalidInput`) for an invalid name, because it becomes part of a path.
   package func node(_ name: String) async throws -> NodeStatus? {
-    try await get(node: name, in: "/api/v1/nodes").map { NodeStatus($0) }
+    try await get(node: name, in: "/api/v1/nodes").map { NodeStatus(NodeView($0)) }
   }
 
   /// Returns when a kubelet last renewed its node's lease: `2026-01-31T12:00:00.250000Z`.
@@ -191,98 +191,6 @@ package struct KubernetesAPI: Sendable {
     )
     failure.status = reply.status
     return failure
-  }
-}
-
-/// The state of a node in the API.
-package struct NodeStatus: Sendable, Equatable, Codable {
-  package var name: String
-  package var ready: Bool
-  /// The kubelet's message about its readiness.
-  package var reason: String
-  /// When the kubelet last reported: `2026-01-31T12:00:00Z`.
-  package var reported: String?
-  package var kubeletVersion: String
-  package var runtime: String
-  package var architecture: String
-  /// The kernel release, as `uname -r` prints it.
-  package var kernel: String
-  /// With two IP families, a pair: `10.244.0.0/24,fd00:10:244::/64`.
-  package var podCIDR: String?
-  /// The node's address in the cluster, of any type; a pair with dual stack.
-  package var internalIP: String?
-  /// The first address of each type, such as `ExternalIP`; nil without a provider ID.
-  package var addressByType: [String: String]?
-  package var providerID: String?
-  /// Whether new pods may run there.
-  package var isSchedulable: Bool
-  /// The taints that repel pods: `key=value:NoSchedule`.
-  package var taints: Set<String>
-  /// Whether Kubewright cordoned the node, and has to uncordon it.
-  package var isDrained: Bool
-  /// How many pods its kubelet accepts.
-  package var maxPods: Int?
-
-  /// Whether the node stays cordoned after a run.
-  package var isCordonedByOthers: Bool { !isSchedulable && !isDrained }
-
-  /// Whether only its pod network is missing.
-  package var lacksNetwork: Bool { !ready && reason.contains("NetworkReady=false") }
-
-  /// Reads a Node object.
-  package init(_ node: JSONValue) {
-    let status = node["status"]
-    let condition = status?["conditions"]?.array.first { $0["type"]?.string == "Ready" }
-    let info = status?["nodeInfo"]
-    name = node["metadata"]?["name"]?.string ?? ""
-    ready = condition?["status"]?.string == "True"
-    reason = condition?["message"]?.string ?? "the kubelet has not reported yet"
-    reported = condition?["lastHeartbeatTime"]?.string
-    kubeletVersion = info?["kubeletVersion"]?.string ?? ""
-    runtime = info?["containerRuntimeVersion"]?.string ?? ""
-    architecture = info?["architecture"]?.string ?? ""
-    kernel = info?["kernelVersion"]?.string ?? ""
-    maxPods = status?["capacity"]?["pods"]?.string.flatMap { Int($0.replacing("k", with: "000")) }
-    let subnets = node["spec"]?["podCIDRs"]?.array.compactMap(\.string) ?? []
-    let isDualStack = subnets.count > 1
-    podCIDR = isDualStack ? subnets.joined(separator: ",") : node["spec"]?["podCIDR"]?.string
-    isSchedulable = node["spec"]?["unschedulable"]?.bool != true
-    taints = Set(
-      (node["spec"]?["taints"]?.array ?? []).compactMap { taint in
-        let key = taint["key"]?.string ?? ""
-        let effect = taint["effect"]?.string ?? ""
-        // Kubernetes itself sets these taints while a node is unhealthy.
-        guard effect != "PreferNoSchedule", !key.hasPrefix("node.kubernetes.io/") else {
-          return nil
-        }
-        return "\(key)=\(taint["value"]?.string ?? ""):\(effect)"
-      }
-    )
-    isDrained = DrainAnnotation.cordons(node)
-    let addresses: [String] = Self.addresses(of: node)
-    internalIP = isDualStack ? addresses.joined(separator: ",") : addresses.first
-    providerID = node["spec"]?["providerID"]?.string
-    for entry in (status?["addresses"]?.array ?? []).reversed() where providerID != nil {
-      guard let type = entry["type"]?.string, let address = entry["address"]?.string else {
-        continue
-      }
-      addressByType = (addressByType ?? [:]).merging([type: address]) { $1 }
-    }
-  }
-
-  /// Returns the addresses at which the cluster reaches a node.
-  ///
-  /// A cloud's controller decides the type of the kubelet's `--node-ip`, which the annotation has,
-  /// and adds the machine's other addresses. Source: node/helpers of kubernetes/cloud-provider.
-  package static func addresses(of node: JSONValue) -> [String] {
-    func listed(_ type: String) -> [String] {
-      (node["status"]?["addresses"]?.array ?? []).filter { $0["type"]?.string == type }
-        .compactMap { $0["address"]?.string }
-    }
-    let (inner, outer): ([String], [String]) = (listed("InternalIP"), listed("ExternalIP"))
-    let note: JSONValue? = node["metadata"]?["annotations"]?["alpha.kubernetes.io/provided-node-ip"]
-    let provided: [String] = (note?.string ?? "").split(separator: ",").map(String.init)
-    return [provided.filter((inner + outer).contains), inner].first { !$0.isEmpty } ?? outer
   }
 }
 

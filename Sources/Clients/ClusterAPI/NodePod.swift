@@ -1,15 +1,10 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Manifests
 package import Values
 
 /// The fields of a pod that matter when its node is drained or its kubelet restarts.
 package struct NodePod: Sendable, Equatable {
-  /// The controller that owns a pod and recreates it.
-  package struct Controller: Sendable, Equatable {
-    package let kind: String
-    package let uid: String
-  }
-
   package let name: String
   /// Distinguishes the pod from a later pod with the same name.
   package let uid: String
@@ -21,7 +16,7 @@ package struct NodePod: Sendable, Equatable {
   package let isStatic: Bool
   /// Whether the pod is tied to its node: a static pod or a DaemonSet pod.
   package let isBound: Bool
-  package let controller: Controller?
+  package let controller: ObjectReference?
   /// The UID of its controller; nil for static pods, DaemonSet pods and pods that run to
   /// completion.
   package let replicaOf: String?
@@ -95,66 +90,47 @@ package struct NodePod: Sendable, Equatable {
   /// `default/web-1`.
   package var title: String { TerminalText.escape("\(namespace)/\(name)") }
 
-  /// Returns the `workload` of the controller `owner`; `metadata` belongs to the controller or its
-  /// pod.
-  package static func workload(of owner: String, _ metadata: JSONValue?) -> String {
-    let namespace: String = metadata?["namespace"]?.string ?? ""
-    let hash: String = "-" + (metadata?["labels"]?["pod-template-hash"]?.string ?? "")
+  /// Returns the `workload` of the controller `owner`, given its `templateHash`.
+  static func workload(of owner: String, in namespace: String, hash: String?) -> String {
+    let suffix: String = "-" + (hash ?? "")
     return TerminalText.escape(
-      "\(namespace)/\(owner.dropLast(owner.hasSuffix(hash) ? hash.count : 0))"
+      "\(namespace)/\(owner.dropLast(owner.hasSuffix(suffix) ? suffix.count : 0))"
     )
   }
 
-  /// Reads a Pod object.
-  package init(_ pod: JSONValue) {
-    let metadata = pod["metadata"]
-    let spec = pod["spec"]
-    name = metadata?["name"]?.string ?? ""
-    uid = metadata?["uid"]?.string ?? ""
-    namespace = metadata?["namespace"]?.string ?? ""
-    node = spec?["nodeName"]?.string ?? ""
-    let controller = (metadata?["ownerReferences"]?.array ?? [])
-      .first { $0["controller"]?.bool == true }
-    self.controller = controller.map {
-      Controller(kind: $0["kind"]?.string ?? "", uid: $0["uid"]?.string ?? "")
-    }
-    created = metadata?["creationTimestamp"]?.string ?? ""
-    isRunning = pod["status"]?["phase"]?.string == "Running"
-    isStatic = metadata?["annotations"]?["kubernetes.io/config.mirror"] != nil
-    isBound = isStatic || controller?["kind"]?.string == "DaemonSet"
-    let completes: Bool = ["Never", "OnFailure"].contains(spec?["restartPolicy"]?.string)
-    replicaOf = isBound || completes ? nil : controller?["uid"]?.string
-    workload = Self.workload(of: controller?["name"]?.string ?? name, metadata)
-    isFinished = ["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
-    isLeaving = metadata?["deletionTimestamp"] != nil
-    deadline = metadata?["deletionTimestamp"]?.string.flatMap(Timestamp.init(rfc3339:))
+  package init(_ pod: PodView) {
+    name = pod.name
+    uid = pod.uid
+    namespace = pod.namespace
+    node = pod.node ?? ""
+    controller = pod.controller
+    created = pod.created
+    isRunning = pod.phase == .running
+    isStatic = pod.isStatic
+    isBound = pod.isStatic || pod.controller?.kind == "DaemonSet"
+    let completes: Bool = ["Never", "OnFailure"].contains(pod.spec["restartPolicy"]?.string)
+    replicaOf = isBound || completes || pod.controller?.uid == "" ? nil : pod.controller?.uid
+    workload = Self.workload(of: pod.ownerName, in: namespace, hash: pod.templateHash)
+    isFinished = pod.isFinished
+    isLeaving = pod.isTerminating
+    deadline = pod.deletionTime
     // The kubelet's last step is to delete the pod again, without a grace period.
-    awaitsFinalizer = metadata?["deletionGracePeriodSeconds"]?.integer == 0
-    // Sidecars are init containers that keep running.
-    let containers = ["containerStatuses", "initContainerStatuses"]
-      .flatMap { pod["status"]?[$0]?.array ?? [] }
-    hasEnded =
-      isLeaving && !containers.isEmpty && containers.allSatisfy { $0["state"]?["running"] == nil }
-    let readiness = pod["status"]?["conditions"]?.array.first { $0["type"] == "Ready" }
-    isReady = readiness?["status"] == "True"
-    readinessChanged = readiness?["lastTransitionTime"]?.string
-    isProbed = ["containers", "initContainers"].flatMap { spec?[$0]?.array ?? [] }
-      .contains { $0["readinessProbe"] != nil }
-    isCrashing = containers.contains { $0["state"]?["waiting"]?["reason"] == "CrashLoopBackOff" }
-    isUnschedulable = (pod["status"]?["conditions"]?.array ?? []).contains {
-      $0["type"] == "PodScheduled" && ($0["status"] == "False" || $0["reason"] == "Unschedulable")
-    }
+    awaitsFinalizer = pod.metadata["deletionGracePeriodSeconds"] == 0
+    let containers: [ContainerStatus] = pod.allStatuses
+    hasEnded = isLeaving && !containers.isEmpty && !containers.contains(where: \.isRunning)
+    isReady = pod.isReady
+    readinessChanged = pod.condition("Ready")?.changed
+    isProbed = (pod.containers + pod.initContainers).contains { $0["readinessProbe"] != nil }
+    isCrashing = containers.contains { $0.wait?.reason == "CrashLoopBackOff" }
+    let scheduled: ObjectCondition? = pod.condition("PodScheduled")
+    isUnschedulable = scheduled?.isFalse == true || scheduled?.reason == "Unschedulable"
     stableAt = containers.compactMap(Self.stableTime).max()
-    mountsToken = (spec?["containers"]?.array ?? []).flatMap { $0["volumeMounts"]?.array ?? [] }
+    mountsToken = pod.containers.flatMap { $0["volumeMounts"]?.array ?? [] }
       .contains { $0["mountPath"] == "/var/run/secrets/kubernetes.io/serviceaccount" }
-    claims = (spec?["volumes"]?.array ?? []).compactMap { [namespace] volume in
-      volume["persistentVolumeClaim"]?["claimName"]?.string.map { "\(namespace)/\($0)" }
-    }
-    selectsHost = spec?["nodeSelector"]?["kubernetes.io/hostname"] != nil
-    hasLocalData = (spec?["volumes"]?.array ?? []).contains {
-      $0["emptyDir"] != nil && $0["emptyDir"]?["medium"]?.string != "Memory"
-    }
-    requests = (spec?["containers"]?.array ?? [])
+    claims = pod.claims.map { "\(pod.namespace)/\($0)" }
+    selectsHost = pod.spec["nodeSelector"]?["kubernetes.io/hostname"] != nil
+    hasLocalData = pod.volumes.compactMap { $0["emptyDir"] }.contains { $0["medium"] != "Memory" }
+    requests = pod.containers
       .reduce(NodeResources()) { $0 + NodeResources($1["resources"]?["requests"]) }
   }
 
@@ -163,18 +139,16 @@ package struct NodePod: Sendable, Equatable {
   /// An exit within 30 s is a crash. A longer run may have ended because the node went down, so it
   /// counts only after three or more restarts, and only up to ten minutes, when the kubelet resets
   /// its back-off.
-  private static func stableTime(of container: JSONValue) -> Timestamp? {
-    func time(_ value: JSONValue?) -> Timestamp? { value?.string.flatMap(Timestamp.init(rfc3339:)) }
-    let last: JSONValue? = container["lastState"]?["terminated"]
-    guard let start = time(last?["startedAt"]), let end = time(last?["finishedAt"]) else {
-      return nil
-    }
+  private static func stableTime(of container: ContainerStatus) -> Timestamp? {
+    guard container.isRunning, let last = container.previousExit, let start = last.start,
+      let end = last.end
+    else { return nil }
     let run: Int64 = max(0, end.seconds - start.seconds)
     let repeats: Bool =
-      container["restartCount"]?.integer ?? 0 >= 3
-      && ["Error", "OOMKilled"].contains(last?["reason"]?.string)
+      container.restarts >= 3
+      && ["Error", "OOMKilled"].contains(last.reason)
     guard run <= (repeats ? 600 : 30) else { return nil }
-    return time(container["state"]?["running"]?["startedAt"])?.advanced(bySeconds: run + 30)
+    return container.startTime?.advanced(bySeconds: run + 30)
   }
 }
 

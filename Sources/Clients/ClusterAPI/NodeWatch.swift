@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import Values
 
 /// Watches a set of nodes: it lists all nodes once, and then gets only their changes.
@@ -29,7 +30,7 @@ package struct NodeWatch: Sendable {
       path: "/api/v1/nodes",
       skipped: KubernetesAPI.managedFields
     )
-    .all { NodeStatus($0) }
+    .all { NodeStatus(NodeView($0)) }
     nodes = [:]
     for node in list.items where names.contains(node.name) { nodes[node.name] = node }
     version = list.version
@@ -53,8 +54,8 @@ package struct NodeWatch: Sendable {
           isValid = false
           return
         }
-        watch.version = object["metadata"]?["resourceVersion"]?.string
-        let node = NodeStatus(object)
+        watch.version = NodeView(object).resourceVersion
+        let node = NodeStatus(NodeView(object))
         guard watch.names.contains(node.name) else { return }
         watch.nodes[node.name] = type == "DELETED" ? nil : node
         hasChanged = true

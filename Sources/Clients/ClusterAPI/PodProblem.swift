@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Values
+package import Manifests
+import Values
 
 /// Why a pod does not run, and what to do about it.
 package struct PodProblem: Sendable, Equatable {
@@ -31,37 +32,34 @@ package struct PodProblem: Sendable, Equatable {
   package private(set) var awaitsNextPull: Bool = false
 
   /// Returns nil if the pod runs, or has no known problem.
-  package init?(_ pod: JSONValue) {
-    let status = pod["status"]
-    self.pod = pod["metadata"]?["name"]?.string ?? ""
-    namespace = pod["metadata"]?["namespace"]?.string ?? ""
-    node = pod["spec"]?["nodeName"]?.string
-    let containers = ["initContainerStatuses", "containerStatuses"]
-      .flatMap { status?[$0]?.array ?? [] }
+  package init?(_ pod: PodView) {
+    self.pod = pod.name
+    namespace = pod.namespace
+    node = pod.node
+    let containers: [ContainerStatus] = pod.allStatuses
     for container in containers {
-      guard let waiting = container["state"]?["waiting"], let reason = waiting["reason"]?.string
-      else { continue }
-      var message = waiting["message"]?.string ?? reason
+      guard let waiting = container.wait, let reason = waiting.reason else { continue }
+      var message = waiting.message ?? reason
       switch reason {
       case "ErrImagePull", "ImagePullBackOff", "InvalidImageName", "ErrImageNeverPull",
         "RegistryUnavailable", "ImageInspectError":
-        kind = .image(container["image"]?.string ?? "")
+        kind = .image(container.image)
         awaitsNextPull = reason == "ImagePullBackOff"
         isFinal = Self.isFinal(reason, PullError(message), of: pod)
         message = PullError(message).reason
       case "CrashLoopBackOff":
-        let end = container["lastState"]?["terminated"]
+        let end = container.previousExit
         // If the runtime did not see the container exit, the host has rebooted and this is not a
         // crash. containerd then reports the reason Unknown, and CRI-O the exit code -1.
-        guard end?["reason"]?.string != "Unknown", end?["exitCode"]?.integer != -1 else {
+        guard end?.reason != "Unknown", end?.code != -1 else {
           kind = .creating
           message = "its node has restarted and is restarting the pod"
           break
         }
-        kind = .crash(container: container["name"]?.string ?? "")
+        kind = .crash(container: container.name)
         isFinal = true
-        let code = end?["exitCode"]?.integer.map { "exit code \($0)" }
-        message = [code, end?["reason"]?.string].compactMap(\.self).joined(separator: ", ")
+        let code = end?.code.map { "exit code \($0)" }
+        message = [code, end?.reason].compactMap(\.self).joined(separator: ", ")
       case "CreateContainerConfigError", "CreateContainerError", "RunContainerError":
         kind = .configuration
         isFinal = !(Self.passing + Self.awaitingObjects).contains { message.contains($0) }
@@ -70,26 +68,19 @@ package struct PodProblem: Sendable, Equatable {
       self.message = Self.line(message)
       return
     }
-    let unscheduled = status?["conditions"]?.array.first {
-      $0["type"]?.string == "PodScheduled" && $0["reason"]?.string == "Unschedulable"
-    }
-    if let unscheduled {
+    if let scheduled = pod.condition("PodScheduled"), scheduled.reason == "Unschedulable" {
       kind = .unschedulable
-      message = TerminalText.escape(unscheduled["message"]?.string ?? "it fits on no node")
+      message = TerminalText.escape(scheduled.message ?? "it fits on no node")
       return
     }
-    let isCreated = containers.contains { container in
-      let state = container["state"]
-      return state?["running"] != nil || state?["terminated"] != nil
-    }
-    if node != nil, !isCreated, status?["phase"]?.string == "Pending" {
+    let isCreated = containers.contains { $0.isRunning || $0.exit != nil }
+    if node != nil, !isCreated, pod.phase == .pending {
       kind = .creating
       message = "its containers have not been created yet"
       return
     }
-    let unready = containers.first { $0["state"]?["running"] != nil && $0["ready"]?.bool == false }
-    guard let unready else { return nil }
-    kind = .unready(container: unready["name"]?.string ?? "")
+    guard let unready = containers.first(where: \.isUnready) else { return nil }
+    kind = .unready(container: unready.name)
     message = "its readiness probe fails"
   }
 
@@ -112,12 +103,12 @@ package struct PodProblem: Sendable, Equatable {
   /// Source: makeEnvironmentVariables in kubelet_pods.go.
   private static let awaitingObjects: [String] = ["secret \"", "configmap \"", "couldn't find key"]
 
-  private static func isFinal(_ state: String, _ error: PullError, of pod: JSONValue) -> Bool? {
+  private static func isFinal(_ state: String, _ error: PullError, of pod: PodView) -> Bool? {
     if ["InvalidImageName", "ErrImageNeverPull"].contains(state) { return true }
     switch error.cause {
     case .authority, .plainHTTP, .missing: return true
     // An operator may still create the pod's pull secret.
-    case .login, .blocked: return pod["spec"]?["imagePullSecrets"]?[0] == nil
+    case .login, .blocked: return pod.spec["imagePullSecrets"]?[0] == nil
     case .throttled: return false
     // Older kubelets add no reason after the quoted image.
     case .other: return state == "ImagePullBackOff" && !error.reason.contains("\": ") ? nil : false

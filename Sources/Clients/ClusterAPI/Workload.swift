@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import Values
+package import Manifests
+import Values
 
 /// A Deployment, StatefulSet, DaemonSet or ReplicaSet, and the progress of its rollout.
 ///
@@ -52,51 +53,46 @@ package struct Workload: Sendable, Equatable {
   private let isObserved: Bool
 
   /// Returns nil for other kinds.
-  package init?(_ object: JSONValue) {
-    guard let kind = Kind(rawValue: object["kind"]?.string ?? "") else { return nil }
+  package init?(_ object: WorkloadView) {
+    guard let kind = Kind(rawValue: object.json["kind"]?.string ?? "") else { return nil }
     self.init(object, kind)
   }
 
   /// Parses a list item, which has no `kind` field.
-  package init(_ object: JSONValue, _ kind: Kind) {
-    let metadata = object["metadata"]
-    let spec = object["spec"]
-    let status = object["status"]
-    func count(_ name: String) -> Int { min(max(status?[name]?.integer ?? 0, 0), 1 << 31) }
-    let own: String = metadata?["name"]?.string ?? ""
+  package init(_ object: WorkloadView, _ kind: Kind) {
+    let own: String = object.name
     self.kind = kind
-    uid = metadata?["uid"]?.string ?? ""
-    namespace = metadata?["namespace"]?.string ?? ""
-    name = NodePod.workload(
-      of: own,
-      kind == .replicaSet ? metadata : ["namespace": .string(namespace)]
-    )
+    uid = object.uid
+    namespace = object.namespace
+    let hash: String? = kind == .replicaSet ? object.templateHash : nil
+    name = NodePod.workload(of: own, in: namespace, hash: hash)
     title = TerminalText.escape("\(kind.rawValue.lowercased())/\(own) -n \(namespace)")
     path = "\(kind.path(in: namespace))/\(own.percentEncoded)"
-    podLabels = (spec?["selector"]?["matchLabels"]?.object ?? [:]).compactMapValues(\.string)
-    isObserved = count("observedGeneration") >= metadata?["generation"]?.integer ?? 0
-    var replicas: Int = max(spec?["replicas"]?.integer ?? 1, 0)
-    var newest: Int = count("updatedReplicas")
+    podLabels = object.podLabels
+    isObserved = object.isObserved
+    var replicas: Int = object.replicas
+    var newest: Int = object.count("updatedReplicas")
     switch kind {
     case .deployment, .replicaSet:
-      created = count("replicas")
-      available = count("availableReplicas")
+      created = object.count("replicas")
+      available = object.count("availableReplicas")
     case .statefulSet:
-      created = count("replicas")
-      available = count("readyReplicas")
-      if status?["currentRevision"] == status?["updateRevision"] { newest = created }
+      created = object.count("replicas")
+      available = object.count("readyReplicas")
+      if object.status["currentRevision"] == object.status["updateRevision"] { newest = created }
     case .daemonSet:
-      created = count("currentNumberScheduled")
-      available = count("numberAvailable")
-      replicas = count("desiredNumberScheduled")
-      newest = count("updatedNumberScheduled")
+      created = object.count("currentNumberScheduled")
+      available = object.count("numberAvailable")
+      replicas = object.count("desiredNumberScheduled")
+      newest = object.count("updatedNumberScheduled")
     }
-    wanted = metadata?["deletionTimestamp"] == nil ? replicas : 0
+    wanted = object.isTerminating ? 0 : replicas
     updated = isObserved ? newest : 0
-    let partition: Int = spec?["updateStrategy"]?["rollingUpdate"]?["partition"]?.integer ?? 0
-    let isManual: Bool = spec?["updateStrategy"]?["type"]?.string == "OnDelete"
+    let strategy: JSONValue? = object.spec["updateStrategy"]
+    let partition: Int = strategy?["rollingUpdate"]?["partition"]?.integer ?? 0
+    let isManual: Bool = strategy?["type"]?.string == "OnDelete"
     hold =
-      spec?["paused"]?.bool == true
+      object.spec["paused"]?.bool == true
       ? .paused : isManual ? .onDelete : partition > 0 ? .partition : nil
     exempt = hold == nil ? 0 : hold == .partition ? partition : wanted
   }
@@ -116,7 +112,7 @@ package struct Workload: Sendable, Equatable {
   /// Such a pod is either on a broken node, or unschedulable because anti-affinity keeps it off the
   /// other nodes. One such unschedulable pod is allowed for each broken or `cordoned` node.
   package func isComplete(
-    _ pods: [JSONValue],
+    _ pods: [PodView],
     without nodes: Set<String>,
     cordoned: Set<String> = []
   ) -> Bool {
@@ -124,7 +120,7 @@ package struct Workload: Sendable, Equatable {
       !pod.isReady && !(kind == .deployment && pod.isLeaving) && nodes.contains(pod.node)
     }
     let homeless: Int = pods.count { pod in
-      let rules: JSONValue? = pod["spec"]?["affinity"]?["podAntiAffinity"]
+      let rules: JSONValue? = pod.spec["affinity"]?["podAntiAffinity"]
       return rules?["requiredDuringSchedulingIgnoredDuringExecution"] != nil
         && PodProblem(pod)?.kind == .unschedulable
     }
@@ -149,6 +145,8 @@ extension KubernetesAPI {
   package func workload(_ kind: Workload.Kind, named name: String, in namespace: String)
     async throws -> Workload?
   {
-    try await get("\(kind.path(in: namespace))/\(name.percentEncoded)").map { Workload($0, kind) }
+    try await get("\(kind.path(in: namespace))/\(name.percentEncoded)").map {
+      Workload(WorkloadView($0), kind)
+    }
   }
 }

@@ -30,7 +30,7 @@ package struct APIObject: Sendable, Equatable {
 
   package var apiVersion: String { content["apiVersion"]?.string ?? "" }
   package var kind: String { content["kind"]?.string ?? "" }
-  package var name: String { content["metadata"]?["name"]?.string ?? "" }
+  package var name: String { view.name }
   /// nil if not set; the API server then uses `default` for namespaced kinds.
   package var namespace: String? { content["metadata"]?["namespace"]?.string }
 

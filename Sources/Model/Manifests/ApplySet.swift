@@ -67,7 +67,7 @@ package enum ApplySet {
   }
 
   private static func list(_ key: String, of parent: JSONValue?) -> [String] {
-    (parent?["metadata"]?["annotations"]?[key]?.string ?? "").split(separator: ",").map(String.init)
+    (parent.map(ObjectView.init)?.annotation(key) ?? "").split(separator: ",").map(String.init)
   }
 }
 

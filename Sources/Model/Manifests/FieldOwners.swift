@@ -9,7 +9,7 @@ package struct FieldOwners: Sendable {
   private var entries: [(manager: String, isApply: Bool, fields: JSONValue)]
 
   package init(of object: JSONValue) {
-    entries = (object["metadata"]?["managedFields"]?.array ?? []).map {
+    entries = ObjectView(object).managedFields.map {
       (
         manager: $0["manager"]?.string ?? "", isApply: $0["operation"] == "Apply",
         fields: $0["fieldsV1"] ?? .null

@@ -45,7 +45,7 @@ extension APIObject {
 
   /// Returns the items of a comma-separated annotation, in lower case.
   package func words(of annotation: String) -> [String] {
-    (content["metadata"]?["annotations"]?[annotation]?.string ?? "")
+    (view.annotation(annotation) ?? "")
       .split { $0 == "," || $0.isWhitespace }.map { $0.lowercased() }
   }
 }

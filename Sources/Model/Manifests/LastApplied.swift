@@ -37,7 +37,7 @@ package enum LastApplied {
   /// It removes fields that were applied before and are no longer in `object`. It keeps fields that
   /// other clients set in list items, such as the port that the API server chose for a service.
   package static func patch(_ object: JSONValue, onto present: JSONValue) -> JSONValue {
-    let text = present["metadata"]?["annotations"]?[annotation]?.string ?? ""
+    let text = ObjectView(present).annotation(annotation) ?? ""
     let last = JSONValue.parse(Array(text.utf8)) ?? .null
     let complete = complete(annotated(object), last: last, present: present)
     return removals(from: last, to: object).merged(with: complete)

@@ -41,8 +41,8 @@ extension APIObject {
   /// The StatefulSet's pod ordinals, capped at the maximum number of pods in a cluster.
   private var ordinals: Range<Int> {
     let start = Int(Int32(clamping: content["spec"]?["ordinals"]?["start"]?.integer ?? 0))
-    let count = content["spec"]?["replicas"]?.integer ?? 1
-    return start..<(start + min(max(count, 0), 150_000))
+    let count = WorkloadView(content).replicas
+    return start..<(start + min(count, 150_000))
   }
 
   private func claims(of ordinals: some Collection<Int>) -> [String] {

@@ -15,7 +15,7 @@ package enum Ownership: String, Sendable {
 
   /// Returns nil for an object that predates the ownership annotation.
   package init?(recordedIn live: JSONValue) {
-    self.init(rawValue: live["metadata"]?["annotations"]?[Self.annotation]?.string ?? "")
+    self.init(rawValue: ObjectView(live).annotation(Self.annotation) ?? "")
   }
 
   /// Whether Kubewright has applied a live object.
@@ -32,7 +32,7 @@ package enum Ownership: String, Sendable {
 
 extension APIObject {
   /// Whether the object has the label of the ApplySet.
-  package var isMember: Bool { content["metadata"]?["labels"]?[ApplySet.memberLabel] != nil }
+  package var isMember: Bool { view.label(ApplySet.memberLabel) != nil }
 
   /// Returns the content with its ownership annotation; `present` is the live object.
   package func recordingOwnership(of present: JSONValue?) -> JSONValue {
@@ -62,12 +62,9 @@ extension APIObject {
         .filter { !["", "None"].contains($0) }.map { "the address \($0)" }
       return Set(addresses + ports((spec?["ports"]?.array ?? []), "nodePort", "the node port"))
     }
-    let pod: JSONValue? = podSpec
-    let declared: [JSONValue] = (pod?["containers"]?.array ?? []).flatMap {
-      $0["ports"]?.array ?? []
-    }
+    let declared: [JSONValue] = pod.containers.flatMap { $0["ports"]?.array ?? [] }
     var all: [String] = ports(declared, "hostPort", "the host port")
-    if pod?["hostNetwork"]?.bool == true {
+    if pod.usesHostNetwork {
       // Such pods need not declare their ports.
       all +=
         declared.isEmpty
@@ -79,13 +76,8 @@ extension APIObject {
 
   /// The claims that its pods mount, as `NAMESPACE/NAME`.
   package var claims: Set<String> {
-    let names: [String] = (podSpec?["volumes"]?.array ?? []).compactMap {
-      $0["persistentVolumeClaim"]?["claimName"]?.string
-    }
-    return Set(names.map { "\(namespace ?? "default")/\($0)" })
+    Set(pod.claims.map { "\(namespace ?? "default")/\($0)" })
   }
 
-  private var podSpec: JSONValue? {
-    kind == "Pod" ? content["spec"] : content["spec"]?["template"]?["spec"]
-  }
+  private var pod: PodView { kind == "Pod" ? PodView(content) : WorkloadView(content).template }
 }

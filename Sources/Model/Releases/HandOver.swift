@@ -54,8 +54,8 @@ extension APIObject {
   /// Helm may adopt an object without changing it, so the time of Helm's last release revision is
   /// compared. An object that we have applied since then is ours.
   package func successor(helmRevisedAt revised: String?) -> ChartSpec.Manager? {
-    let labels = content["metadata"]?["labels"]
-    if ["helm", "kustomize"].contains(where: { labels?["\($0).toolkit.fluxcd.io/name"] != nil }) {
+    let labels: [String: String] = view.labels
+    if ["helm", "kustomize"].contains(where: { labels["\($0).toolkit.fluxcd.io/name"] != nil }) {
       return .flux
     }
     if !words(of: "argocd.argoproj.io/tracking-id").isEmpty || !fields(of: .argoCD).isEmpty {
@@ -67,7 +67,7 @@ extension APIObject {
     return applied.contains { $0 > revised } ? nil : .helm
   }
 
-  fileprivate var managedFields: [JSONValue] { content["metadata"]?["managedFields"]?.array ?? [] }
+  fileprivate var managedFields: [JSONValue] { view.managedFields }
 
   fileprivate func fields(of manager: ChartSpec.Manager) -> [JSONValue] {
     managedFields.filter {

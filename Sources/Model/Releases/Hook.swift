@@ -46,9 +46,9 @@ package struct Hook: Sendable {
   /// Whether an interrupted run started `live`, and the hook has succeeded or may still succeed.
   package func isContinued(by live: JSONValue) -> Bool {
     if case .failed = Progress(live) { return false }
-    return live["metadata"]?["deletionTimestamp"] == nil
-      && live["metadata"]?["annotations"]?[Self.runKey]
-        == object.content["metadata"]?["annotations"]?[Self.runKey]
+    let found = ObjectView(live)
+    return !found.isTerminating
+      && found.annotation(Self.runKey) == object.view.annotation(Self.runKey)
   }
 
   /// The state of a Job or a Pod.
@@ -58,15 +58,14 @@ package struct Hook: Sendable {
     case failed(String)
 
     package init(_ live: JSONValue) {
-      let status = live["status"]
-      func condition(_ type: JSONValue) -> JSONValue? {
-        status?["conditions"]?.array.first { $0["type"] == type && $0["status"] == "True" }
-      }
-      if let failure = status?["phase"] == "Failed" ? status : condition("Failed") {
-        self = .failed(TerminalText.escape(failure["message"]?.string ?? "a container failed"))
+      let pod = PodView(live)
+      let reached: [ObjectCondition] = WorkloadView(live).conditions.filter(\.isTrue)
+      let failure: ObjectCondition? = reached.first { $0.type == "Failed" }
+      if pod.phase == .failed || failure != nil {
+        self = .failed(TerminalText.escape(failure?.message ?? pod.message ?? "a container failed"))
       } else {
-        self =
-          status?["phase"] == "Succeeded" || condition("Complete") != nil ? .succeeded : .running
+        let isComplete: Bool = reached.contains { $0.type == "Complete" }
+        self = pod.phase == .succeeded || isComplete ? .succeeded : .running
       }
     }
   }

@@ -37,8 +37,9 @@ package struct OperatorDaemonSet: Sendable {
 
   /// Returns the versions of a workload's chart and image; not every chart labels its objects.
   package static func versions(_ workload: JSONValue) -> [KubernetesVersion?] {
-    let label = workload["metadata"]?["labels"]?["helm.sh/chart"]?.string ?? ""
-    let image = workload["spec"]?["template"]?["spec"]?["containers"]?[0]?["image"]?.string ?? ""
+    let workload = WorkloadView(workload)
+    let label = workload.label("helm.sh/chart") ?? ""
+    let image = workload.template.containers.first?["image"]?.string ?? ""
     let chart = label.drop { !$0.isNumber }
     let tag = image.prefix { $0 != "@" }.split(separator: ":").last ?? ""
     return [chart, tag].map { KubernetesVersion.reported(String($0)) }

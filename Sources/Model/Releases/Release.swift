@@ -91,7 +91,7 @@ package struct Release: Sendable {
   /// such as the cloud controller that removes the taint of new nodes.
   package var awaitedFirst: [APIObject] {
     guard isPodNetwork else { return objects }
-    return objects.filter { $0.content["spec"]?["template"]?["spec"]?["hostNetwork"] == true }
+    return objects.filter { WorkloadView($0.content).template.usesHostNetwork }
   }
 
   /// All objects that the release ever creates.

@@ -203,8 +203,8 @@ package struct ObjectComparison: Sendable {
 
   /// Removes kubeadm's kube-proxy DaemonSet, because every host now runs kube-proxy as a service.
   package mutating func removeKubeadmProxy(_ found: JSONValue?, at path: String) {
-    guard let found, found["metadata"]?["deletionTimestamp"] == nil,
-      found["spec"]?["selector"]?["matchLabels"]?["k8s-app"]?.string == "kube-proxy"
+    guard let set = found.map(WorkloadView.init), !set.isTerminating,
+      set.podLabels["k8s-app"] == "kube-proxy"
     else { return }
     let change = ObjectChange(
       action: .remove,

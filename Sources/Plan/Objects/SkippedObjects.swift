@@ -30,7 +30,7 @@ package struct SkippedObjects: Sendable {
   /// `live` lists these namespaces in the same order, with nil for a missing namespace.
   package init(_ order: ChartOrder, live: [JSONValue?]) {
     for case (let name, let namespace?) in zip(Self.namespaces(of: order), live)
-    where namespace["metadata"]?["deletionTimestamp"]?.string != nil {
+    where ObjectView(namespace).isTerminating {
       let titles: [String] = skip(in: order) { Self.namespace(of: $0) == name }
       reasons.append(Self.reason(name, namespace, holding: titles))
     }
@@ -64,11 +64,10 @@ package struct SkippedObjects: Sendable {
   private static func reason(_ name: String, _ namespace: JSONValue, holding titles: [String])
     -> Failure
   {
-    let conditions = (namespace["status"]?["conditions"]?.array ?? [])
-      .filter { $0["status"]?.string == "True" }
-    let messages = conditions.compactMap { $0["message"]?.string }.map { TerminalText.escape($0) }
+    let conditions = ObjectView(namespace).conditions.filter(\.isTrue)
+    let messages = conditions.compactMap(\.message).map { TerminalText.escape($0) }
     let way =
-      if conditions.contains(where: { $0["type"]?.string == "NamespaceDeletionDiscoveryFailure" }) {
+      if conditions.contains(where: { $0.type == "NamespaceDeletionDiscoveryFailure" }) {
         "repair or delete the APIService that `kubectl get apiservices` shows as unavailable"
       } else {
         "see what blocks its deletion with `kubectl describe namespace \(name)`"

@@ -153,9 +153,8 @@ package struct SpecObjects: Sendable {
   /// Whether a service that Kubewright did not create has the cluster's DNS address.
   package func hasForeignDNS(in services: [JSONValue]) -> Bool {
     let address = cluster.network.dnsServiceAddress.description
-    return services.contains { service in
-      service["spec"]?["clusterIP"]?.string == address
-        && service["metadata"]?["labels"]?[ApplySet.memberLabel] == nil
+    return services.map(ServiceView.init).contains {
+      $0.clusterIP == address && $0.label(ApplySet.memberLabel) == nil
     }
   }
 

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Engine
+import Manifests
 import Spec
 import Values
 
@@ -47,7 +48,7 @@ struct AddonChecks: Sendable {
     let measured =
       nodes
       .filter { $0["usage"]?["cpu"]?.string != nil && $0["usage"]?["memory"]?.string != nil }
-      .compactMap { $0["metadata"]?["name"]?.string }
+      .map { ObjectView($0).name }
     let missing = ready.subtracting(measured).sorted()
     guard missing.isEmpty else {
       throw CheckFailure("missing for \(missing.joined(separator: ", "))", isTransient: true)
@@ -83,7 +84,7 @@ struct AddonChecks: Sendable {
       guard log == "kept\n" else {
         throw CheckFailure("cannot write to its volume: \(log.suffix(200))")
       }
-      return "wrote to its volume on \(ended["spec"]?["nodeName"]?.string ?? "")"
+      return "wrote to its volume on \(ended.node ?? "")"
     }
   }
 }

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Engine
+import Manifests
 import Values
 
 /// Checks that Traefik passes a request to the pod that a new Ingress names.
@@ -69,11 +70,11 @@ struct IngressCheck: Sendable {
   ///
   /// Returns nil if the chart's values expose none of them.
   private func findEntrance() async throws -> HTTPEndpoint? {
-    let running = try await list("pods")
+    let running = try await list("pods").map(PodView.init)
     let services = try await list("services")
     let remedy = "run `kubewright up`, and see `kubectl get -n traefik pods,services`"
-    guard let pod = running.first(where: Self.isReady),
-      let host = IPAddress(pod["status"]?["hostIP"]?.string ?? "")
+    guard let pod = running.first(where: { $0.isReady && !$0.isTerminating }),
+      let host = IPAddress(pod.status["hostIP"]?.string ?? "")
     else { throw CheckFailure("no Traefik pod is ready; \(remedy)", isTransient: true) }
     let service = services.first { Self.webPort(of: $0["spec"]) != nil }
     let spec = service?["spec"]
@@ -88,10 +89,10 @@ struct IngressCheck: Sendable {
     }
     func at(_ address: IPAddress?, _ number: JSONValue?) -> HTTPEndpoint? {
       guard let address, let number = number?.integer else { return nil }
-      return HTTPEndpoint(address: address, port: number, node: pod["spec"]?["nodeName"]?.string)
+      return HTTPEndpoint(address: address, port: number, node: pod.node)
     }
     let admitsAll = spec?["loadBalancerSourceRanges"]?[0] == nil
-    let ownPort = Self.webPort(of: pod["spec"]?["containers"]?[0])
+    let ownPort = Self.webPort(of: pod.containers.first)
     let clusterIP = IPAddress(spec?["clusterIP"]?.string ?? "")
     let entrances: [HTTPEndpoint?] = [
       at(admitsAll ? balanced : nil, port?["port"]), at(host, ownPort?["hostPort"]),
@@ -104,12 +105,6 @@ struct IngressCheck: Sendable {
 
   private static func webPort(of owner: JSONValue?) -> JSONValue? {
     owner?["ports"]?.array.first { $0["name"]?.string == "web" }
-  }
-
-  private static func isReady(_ pod: JSONValue) -> Bool {
-    let conditions = pod["status"]?["conditions"]?.array ?? []
-    let ready = conditions.first { $0["type"]?.string == "Ready" }
-    return ready?["status"]?.string == "True" && pod["metadata"]?["deletionTimestamp"] == nil
   }
 
   /// Returns a description of what the client's result proves.

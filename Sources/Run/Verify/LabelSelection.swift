@@ -2,6 +2,7 @@
 
 import ClusterAPI
 package import Engine
+import Manifests
 package import Values
 
 /// Checks that a node is found by its labels, as with `kubectl get nodes --selector`.
@@ -21,7 +22,7 @@ package enum LabelSelection {
         try await Check.run("node", "\(node) by label \(key)=\(value)", retries: retries) {
           let nodes = try await list(
             "/api/v1/nodes?labelSelector=" + "\(key)=\(value)".percentEncoded
-          ).map(NodeStatus.init)
+          ).map { NodeStatus(NodeView($0)) }
           guard let found = nodes.first(where: { $0.name == node }) else {
             throw CheckFailure("is not among the \(nodes.count) nodes with that label")
           }

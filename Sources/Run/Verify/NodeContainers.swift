@@ -1,7 +1,8 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterAPI
-package import Values
+package import Manifests
+import Values
 
 /// A container as in `crictl ps --all`, with data from the API.
 package struct NodeContainer: Sendable, Equatable, Codable {
@@ -24,28 +25,22 @@ package struct NodeContainer: Sendable, Equatable, Codable {
   package var isRunning: Bool { state == "Running" }
 
   /// Returns the containers of a Pod object, in the order in which they start.
-  package static func all(of pod: JSONValue) -> [NodeContainer] {
-    let status = pod["status"]
-    let lists = ["initContainerStatuses", "containerStatuses", "ephemeralContainerStatuses"]
-    return lists.flatMap { status?[$0]?.array ?? [] }.map { container in
-      let state = container["state"]
-      let word =
-        state?["running"] != nil
-        ? "Running"
-        : state?["terminated"] != nil
-          ? "Exited" : state?["waiting"]?["reason"]?.string ?? "Waiting"
-      let id = container["containerID"]?.string ?? ""
+  package static func all(of pod: PodView) -> [NodeContainer] {
+    (pod.allStatuses + pod.ephemeralStatuses).map { container in
+      let word: String =
+        container.isRunning
+        ? "Running" : container.exit != nil ? "Exited" : container.wait?.reason ?? "Waiting"
       return NodeContainer(
-        node: pod["spec"]?["nodeName"]?.string ?? "",
-        id: String((id.split(separator: "/").last ?? "").prefix(13)),
-        image: container["image"]?.string ?? "",
-        created: (state?["running"] ?? state?["terminated"])?["startedAt"]?.string,
+        node: pod.node ?? "",
+        id: String((container.id?.split(separator: "/").last ?? "").prefix(13)),
+        image: container.image,
+        created: container.started,
         state: TerminalText.escape(word),
-        name: container["name"]?.string ?? "",
-        attempt: container["restartCount"]?.integer ?? 0,
-        namespace: pod["metadata"]?["namespace"]?.string ?? "",
-        pod: pod["metadata"]?["name"]?.string ?? "",
-        handler: pod["spec"]?["runtimeClassName"]?.string ?? "default"
+        name: container.name,
+        attempt: container.restarts,
+        namespace: pod.namespace,
+        pod: pod.name,
+        handler: pod.runtimeClass ?? "default"
       )
     }
   }
@@ -57,12 +52,8 @@ package enum NodeContainers {
   ///
   /// - Throws: `Failure` if the API does not answer.
   package static func of(_ node: String, _ api: KubernetesAPI) async throws -> [NodeContainer] {
-    try await api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)")
-      .sorted { key(of: $0) < key(of: $1) }.flatMap(NodeContainer.all)
-  }
-
-  private static func key(of pod: JSONValue) -> String {
-    "\(pod["metadata"]?["namespace"]?.string ?? "")/\(pod["metadata"]?["name"]?.string ?? "")"
+    try await api.list("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)", PodView.init)
+      .sorted { $0.qualifiedName < $1.qualifiedName }.flatMap(NodeContainer.all)
   }
 
   /// Returns a heading and a row for each container, as in `crictl ps`.

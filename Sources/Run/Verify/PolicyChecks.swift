@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Engine
+import Manifests
 import Spec
 import Values
 
@@ -54,7 +55,7 @@ struct PolicyChecks: Sendable {
   /// Returns the number of policies in `list` that no verification has created.
   static func userPolicies(in list: [JSONValue]) -> Int {
     list.count { policy in
-      policy["metadata"]?["namespace"]?.string?.hasPrefix(TestPods.namespacePrefix) != true
+      !ObjectView(policy).namespace.hasPrefix(TestPods.namespacePrefix)
     }
   }
 

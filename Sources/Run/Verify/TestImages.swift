@@ -2,6 +2,7 @@
 
 import Components
 import Engine
+import Manifests
 import Values
 
 /// The image with busybox that test pods use on each node.
@@ -14,10 +15,8 @@ struct TestImages: Sendable {
   ///   - nodes: the Node objects, whose lists of images count only for hosts that could not be asked.
   init(loaded: [String: Set<String>], nodes: [JSONValue] = []) {
     var present = loaded
-    for node in nodes {
-      guard let name = node["metadata"]?["name"]?.string, present[name] == nil else { continue }
-      let names = (node["status"]?["images"]?.array ?? []).flatMap { $0["names"]?.array ?? [] }
-      present[name] = Set(names.compactMap(\.string))
+    for node in nodes.map(NodeView.init) where present[node.name] == nil {
+      present[node.name] = Set(node.images)
     }
     byNode = present.mapValues(ShellImage.best)
   }

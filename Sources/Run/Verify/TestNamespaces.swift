@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Values
 
 /// Removes the namespaces that `verify` creates.
@@ -24,7 +25,8 @@ struct TestNamespaces {
       ending.append(path)
     }
     let extensions = try await api.list("/apis/apiregistration.k8s.io/v1/apiservices")
-    guard extensions.contains(where: { Self.has($0, "Available", "False") }) else { return }
+      .map(ObjectView.init)
+    guard extensions.contains(where: { $0.condition("Available")?.isFalse == true }) else { return }
     let end = Time.now + .seconds(30)
     for path in ending {
       while try await !release(path), Time.now < end { try await Time.sleep(for: .seconds(1)) }
@@ -42,16 +44,11 @@ struct TestNamespaces {
   /// objects in that API.
   private func release(_ path: String) async throws -> Bool {
     guard let namespace = try await api.get(path) else { return true }
-    guard Self.has(namespace, "NamespaceContentRemaining", "False"),
-      Self.has(namespace, "NamespaceDeletionContentFailure", "False")
-    else { return false }
+    let content: [String] = ["NamespaceContentRemaining", "NamespaceDeletionContentFailure"]
+    guard content.allSatisfy({ ObjectView(namespace).condition($0)?.isFalse == true }) else {
+      return false
+    }
     try await api.replace(namespace.merging(["spec": ["finalizers": []]]), at: path + "/finalize")
     return true
-  }
-
-  private static func has(_ object: JSONValue, _ type: JSONValue, _ status: JSONValue) -> Bool {
-    (object["status"]?["conditions"]?.array ?? []).contains {
-      $0["type"] == type && $0["status"] == status
-    }
   }
 }

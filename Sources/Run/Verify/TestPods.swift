@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Engine
+import Manifests
 import Synchronization
 import Transport
 import Values
@@ -72,14 +73,14 @@ struct TestPods: Sendable {
   func running(
     _ name: String,
     since created: Duration = Time.now
-  ) async throws -> JSONValue {
+  ) async throws -> PodView {
     try await wait(for: name, since: created) {
-      $0["status"]?["phase"] == "Running" && $0["status"]?["podIP"]?.string != nil
+      $0.phase == .running && $0.address != nil
     }
   }
 
   /// Waits until the pod's script has exited, and returns the pod.
-  func ended(_ name: String) async throws -> JSONValue {
+  func ended(_ name: String) async throws -> PodView {
     try await wait(for: name) { Self.hasEnded($0) }
   }
 
@@ -88,7 +89,7 @@ struct TestPods: Sendable {
     var report = PodReport(log: "")
     _ = try await wait(for: name) { pod in
       let hasEnded: Bool = Self.hasEnded(pod)
-      guard hasEnded || Self.state(of: pod)?["running"] != nil else { return false }
+      guard hasEnded || pod.containerStatuses.first?.isRunning == true else { return false }
       do { report = PodReport(log: try await log(of: name)) } catch is Failure where !hasEnded {
         return false
       }
@@ -98,23 +99,16 @@ struct TestPods: Sendable {
   }
 
   /// Whether the script of a terminated pod exited with 0.
-  static func hasSucceeded(_ pod: JSONValue) -> Bool {
-    pod["status"]?["phase"] == "Succeeded"
-      || state(of: pod)?["terminated"]?["exitCode"]?.integer == 0
-  }
-
-  /// The state of the pod's only container.
-  static func state(of pod: JSONValue) -> JSONValue? {
-    pod["status"]?["containerStatuses"]?[0]?["state"]
+  static func hasSucceeded(_ pod: PodView) -> Bool {
+    pod.phase == .succeeded || pod.containerStatuses.first?.exit?.code == 0
   }
 
   /// Whether the pod or its container has terminated.
   ///
   /// The pod's phase lags some seconds behind the container, because the kubelet first stops the
   /// sandbox.
-  private static func hasEnded(_ pod: JSONValue) -> Bool {
-    ["Succeeded", "Failed"].contains(pod["status"]?["phase"]?.string)
-      || state(of: pod)?["terminated"] != nil
+  private static func hasEnded(_ pod: PodView) -> Bool {
+    pod.isFinished || pod.containerStatuses.first?.exit != nil
   }
 
   /// Returns the pod's log.
@@ -133,17 +127,18 @@ struct TestPods: Sendable {
   private func wait(
     for name: String,
     since created: Duration = Time.now,
-    until isDone: (JSONValue) async throws -> Bool
-  ) async throws -> JSONValue {
+    until isDone: (PodView) async throws -> Bool
+  ) async throws -> PodView {
     let end: Duration = created + limit
     var nextLook = Time.now + .seconds(5)
     var answer = FinalAnswer()
     while true {
       let pod = try await clients.withAnyAPI { try await $0.get("\(collection)/\(name)") }
-      let phase = pod?["status"]?["phase"]?.string ?? "missing"
+        .map(PodView.init)
+      let phase: String = pod?.phase?.rawValue ?? "missing"
       if let pod, try await isDone(pod) { return pod }
-      if phase == "Failed" {
-        let why = pod?["status"]?["message"]?.string.map(Check.brief)
+      if pod?.phase == .failed {
+        let why = pod?.message.map(Check.brief)
         throw Failure(.step, "the pod \(name) has failed", why: why)
       }
       let problem: PodProblem? = pod.flatMap(PodProblem.init)
@@ -164,7 +159,7 @@ struct TestPods: Sendable {
           why: Self.reason(pod, events: try await events(of: name))
         )
       }
-      if Time.now > nextLook, let node = pod?["spec"]?["nodeName"]?.string {
+      if Time.now > nextLook, let node = pod?.node {
         nextLook = Time.now + .seconds(5)
         // Recheck the node: it may have died earlier, because a dead node stays Ready for 40 s.
         guard try await isReady(node) else {
@@ -201,10 +196,10 @@ struct TestPods: Sendable {
   /// Returns why a pod does not run: its container's state, and its latest event.
   ///
   /// Earlier events mostly repeat the same error, each time with another ID.
-  static func reason(_ pod: JSONValue?, events: [String]) -> String {
-    let waiting = pod.flatMap(state)?["waiting"]
-    let message = waiting?["message"]?.string ?? events.last
-    let parts = [waiting?["reason"]?.string, message].compactMap { $0.map(Check.brief) }
+  static func reason(_ pod: PodView?, events: [String]) -> String {
+    let waiting = pod?.containerStatuses.first?.wait
+    let message = waiting?.message ?? events.last
+    let parts = [waiting?.reason, message].compactMap { $0.map(Check.brief) }
     return parts.isEmpty
       ? "no reason reported: is its kubelet running?" : parts.joined(separator: ": ")
   }

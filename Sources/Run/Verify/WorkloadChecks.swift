@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Engine
+import Manifests
 import Spec
 import Values
 
@@ -171,8 +172,8 @@ struct WorkloadChecks: Sendable {
       do {
         let running = try await pods.running("server-\(host.name)", since: created)
         addresses[host.name] = pair(
-          running["status"]?["podIP"],
-          running["status"]?["podIPs"]?.array.map { $0["ip"] }
+          running.status["podIP"],
+          running.status["podIPs"]?.array.map { $0["ip"] }
         )
       } catch let error where error is Failure || error is PullFailure {
         problems[host.name] = error
@@ -233,7 +234,7 @@ struct WorkloadChecks: Sendable {
 
   /// Checks scheduling and running as a non-root user, which the other test pods do not need.
   private func scheduling() async throws -> [Check] {
-    var pod: JSONValue?
+    var pod: PodView?
     let placed = try await Check.run("scheduler", "places a pod") {
       guard !workers.isEmpty else { throw CheckFailure.noPods }
       let script = "cd / && [ \"$(/bin/busybox id -u)\" = 65534 ]"
@@ -241,14 +242,14 @@ struct WorkloadChecks: Sendable {
         TestPod(name: "scheduled", candidates: workers.map(\.name), script: script, user: 65534)
       )
       let ended = try await pods.ended("scheduled")
-      guard let node = ended["spec"]?["nodeName"]?.string else { throw CheckFailure("has no node") }
+      guard let node = ended.node else { throw CheckFailure("has no node") }
       pod = ended
       return "on \(node)"
     }
     guard let pod else { return [placed] }
     let passed = TestPods.hasSucceeded(pod)
-    let message = pod["status"]?["message"] ?? TestPods.state(of: pod)?["terminated"]?["message"]
-    let why = message?.string ?? "the files of its image are readable only by root"
+    let message = pod.message ?? pod.containerStatuses.first?.exit?.message
+    let why = message ?? "the files of its image are readable only by root"
     return [
       placed,
       Check(

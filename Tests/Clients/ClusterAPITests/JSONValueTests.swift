@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Testing
 import Values
 
@@ -51,22 +52,24 @@ import Values
       "metadata": ["annotations": ["alpha.kubernetes.io/provided-node-ip": .string(provided)]],
       "status": ["addresses": .array(hasInternal ? [outer, inner] : [outer])],
     ]
-    #expect(NodeStatus(node).internalIP == wanted)
+    #expect(NodeStatus(NodeView(node)).internalIP == wanted)
   }
 
   @Test func readsNodesWithMissingFields() throws {
     let node = NodeStatus(
-      try #require(
-        parse(
-          """
-          {"metadata": {"name": "n1"}, "spec": {"podCIDR": "10.1.0.0/24"}, "status": {
-            "conditions": [{"type": "MemoryPressure", "status": "False"},
-                           {"type": "Ready", "status": "True", "message": "kubelet is posting"}],
-            "addresses": [{"type": "Hostname", "address": "n1"},
-                          {"type": "InternalIP", "address": "10.0.0.1"}],
-            "nodeInfo": {"kubeletVersion": "v1.20.2", "containerRuntimeVersion": "containerd://1.6",
-                         "architecture": "amd64", "kernelVersion": "6.1.0-18-amd64"}}}
-          """
+      NodeView(
+        try #require(
+          parse(
+            """
+            {"metadata": {"name": "n1"}, "spec": {"podCIDR": "10.1.0.0/24"}, "status": {
+              "conditions": [{"type": "MemoryPressure", "status": "False"},
+                             {"type": "Ready", "status": "True", "message": "kubelet is posting"}],
+              "addresses": [{"type": "Hostname", "address": "n1"},
+                            {"type": "InternalIP", "address": "10.0.0.1"}],
+              "nodeInfo": {"kubeletVersion": "v1.20.2", "containerRuntimeVersion": "containerd://1.6",
+                           "architecture": "amd64", "kernelVersion": "6.1.0-18-amd64"}}}
+            """
+          )
         )
       )
     )
@@ -76,18 +79,20 @@ import Values
     #expect(node.kubeletVersion == "v1.20.2")
     #expect(node.kernel == "6.1.0-18-amd64")
     let both = NodeStatus(
-      try #require(
-        parse(
-          """
-          {"spec": {"podCIDR": "10.1.0.0/24", "podCIDRs": ["10.1.0.0/24", "fd00::/64"]}, "status": {
-            "addresses": [{"type": "InternalIP", "address": "10.0.0.1"},
-                          {"type": "InternalIP", "address": "fd01::1"}]}}
-          """
+      NodeView(
+        try #require(
+          parse(
+            """
+            {"spec": {"podCIDR": "10.1.0.0/24", "podCIDRs": ["10.1.0.0/24", "fd00::/64"]}, "status": {
+              "addresses": [{"type": "InternalIP", "address": "10.0.0.1"},
+                            {"type": "InternalIP", "address": "fd01::1"}]}}
+            """
+          )
         )
       )
     )
     #expect(both.podCIDR == "10.1.0.0/24,fd00::/64" && both.internalIP == "10.0.0.1,fd01::1")
-    let empty = NodeStatus(.object([:]))
+    let empty = NodeStatus(NodeView(.object([:])))
     #expect(!empty.ready)
     #expect(empty.reason == "the kubelet has not reported yet")
   }

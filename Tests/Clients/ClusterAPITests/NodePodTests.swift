@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Testing
 import Values
 
@@ -14,7 +15,7 @@ import Values
       "spec": ["nodeName": "a", "containers": [["resources": ["requests": ["cpu": "250m"]]]]],
       "status": ["phase": "Running"],
     ]
-    return NodePod(pod.merging(change))
+    return NodePod(PodView(pod.merging(change)))
   }
 
   @Test func aPodWithAControllerMoves() {

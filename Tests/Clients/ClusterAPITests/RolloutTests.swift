@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Testing
 import Values
 
@@ -51,7 +52,7 @@ import Values
     let object = try parse(
       #"{"kind": "\#(kind)", "metadata": {"generation": 2}, "spec": \#(spec), "status": \#(status)}"#
     )
-    let rollout = try #require(Workload(object))
+    let rollout = try #require(Workload(WorkloadView(object)))
     #expect((rollout.missing == nil) == (missing == nil))
     if let missing { #expect(rollout.missing?.contains(missing) == true) }
   }
@@ -74,7 +75,10 @@ import Values
       "availableReplicas": .integer(ready), "currentRevision": "a",
     ]
     let object: JSONValue = ["spec": spec.merging(["replicas": 3]), "status": status]
-    #expect(Workload(object, spec["paused"] == nil ? .statefulSet : .deployment).missing == missing)
+    #expect(
+      Workload(WorkloadView(object), spec["paused"] == nil ? .statefulSet : .deployment).missing
+        == missing
+    )
   }
 
   @Test(arguments: [(2, 5, false), (2, 60, true), (40, 60, false), (40, 80, true), (900, 5, true)])
@@ -121,7 +125,7 @@ import Values
          "lastState": {"terminated": {"exitCode": 3, "reason": "Error"}}}]}}
       """
     )
-    #expect(PodProblem(pod)?.description == expected.map { "n/p on w \($0)" })
+    #expect(PodProblem(PodView(pod))?.description == expected.map { "n/p on w \($0)" })
   }
 
   @Test(
@@ -143,7 +147,7 @@ import Values
         ]
       ]
     ]
-    #expect(PodProblem(pod)?.isLasting == isLasting)
+    #expect(PodProblem(PodView(pod))?.isLasting == isLasting)
   }
 
   /// After a power cut, the runtime does not know how its containers ended.
@@ -156,7 +160,7 @@ import Values
           "lastState": {"terminated": {"exitCode": 255, "reason": "Unknown"}}}]}}
       """
     )
-    let problem = try #require(PodProblem(pod))
+    let problem = try #require(PodProblem(PodView(pod)))
     #expect(!problem.isLasting)
     #expect(
       problem.description
@@ -175,8 +179,8 @@ import Values
       )
     }
     // Its node has refused it, and its controller has made another.
-    #expect(try PodProblem(pod("Failed")) == nil)
-    let problem = try #require(try PodProblem(pod("Pending")))
+    #expect(try PodProblem(PodView(pod("Failed"))) == nil)
+    let problem = try #require(try PodProblem(PodView(pod("Pending"))))
     #expect(!problem.isLasting && problem.remedy == "kubectl describe pod -n n p")
     let event = #"MountVolume.SetUp failed for volume "v": secret "s" not found"#
     #expect(problem.told(by: event).description == "n/p on w has not started: \(event)")
@@ -189,7 +193,7 @@ import Values
         {"type": "PodScheduled", "status": "False", "reason": "Unschedulable", "message": "0/3"}]}}
       """
     )
-    let problem = try #require(PodProblem(pod))
+    let problem = try #require(PodProblem(PodView(pod)))
     #expect(problem.description == "n/p has no node: 0/3" && !problem.isLasting)
   }
 }

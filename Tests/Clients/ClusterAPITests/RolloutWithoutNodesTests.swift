@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Testing
 import Values
 
@@ -32,7 +33,17 @@ import Values
       "kind": "Deployment", "spec": ["replicas": 2],
       "status": ["replicas": 2, "updatedReplicas": 2, "availableReplicas": .number(ready)],
     ]
-    #expect(Workload(deployment, .deployment).isComplete(pods, without: ["dead"]) == isComplete)
-    #expect(!Workload(deployment, .deployment).isComplete(pods, without: []))
+    #expect(
+      Workload(WorkloadView(deployment), .deployment).isComplete(
+        pods.map(PodView.init),
+        without: ["dead"]
+      ) == isComplete
+    )
+    #expect(
+      !Workload(WorkloadView(deployment), .deployment).isComplete(
+        pods.map(PodView.init),
+        without: []
+      )
+    )
   }
 }

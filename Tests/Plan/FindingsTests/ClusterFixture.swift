@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import Spec
 import Values
 
@@ -35,7 +36,7 @@ struct ClusterFixture {
       )
       for service in cluster.services(on: host) { say(host.name, "unit \(service.unit) active ok") }
       member(host.name) { _ in }
-      if host.name != "a" { self[host.name].node = NodeEvidence(.null) }
+      if host.name != "a" { self[host.name].node = NodeEvidence(NodeView(.null)) }
     }
   }
 
@@ -134,7 +135,7 @@ struct ClusterFixture {
     reason: String = "FailedCreatePodSandBox"
   ) {
     let pod: JSONValue = ["metadata": ["namespace": .string(namespace)], "spec": spec]
-    self["b"].node?.stuckPods.append(StuckPod(pod, reason: reason, message: "no"))
+    self["b"].node?.stuckPods.append(StuckPod(PodView(pod), reason: reason, message: "no"))
   }
 
   /// Adds a pod of a DaemonSet on b, which has not been ready for some `seconds`.
@@ -145,7 +146,9 @@ struct ClusterFixture {
       "status": ["conditions": [["type": "Ready", "lastTransitionTime": time]]],
     ]
     let problem = Failure(.step, "it crashes", remedy: "read its log")
-    self["b"].node?.systemPods.append(SystemPod(pod, of: "kube-system/net", state, problem))
+    self["b"].node?.systemPods.append(
+      SystemPod(PodView(pod), of: "kube-system/net", state, problem)
+    )
   }
 
   /// Lets b, c and d try a pod on a host, or a service.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
+import Manifests
 import TestSupport
 import TestTraits
 import Testing
@@ -95,7 +96,7 @@ struct ContextTests {
     let pod: JSONValue = [
       "spec": ["containers": [["resources": ["limits": ["memory": .string(limit)]]]]]
     ]
-    #expect(StuckPod(pod, reason: "", message: "").isPlain == isPlain)
+    #expect(StuckPod(PodView(pod), reason: "", message: "").isPlain == isPlain)
   }
 
   @Test(.needsLinux, .needsPackages, arguments: [["dash"], ["bash"], ["busybox", "sh"]])

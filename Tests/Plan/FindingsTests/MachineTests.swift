@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
+import Manifests
 import TestSupport
 import TestTraits
 import Testing

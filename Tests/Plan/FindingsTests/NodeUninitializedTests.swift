@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import Spec
 import Testing
 import Values
@@ -23,14 +24,14 @@ struct NodeUninitializedTests {
     spec["providerID"] = id.map(JSONValue.string)
     let created = JSONValue.string(Timestamp(seconds: 1000 - age).description)
     let node: JSONValue = ["metadata": ["creationTimestamp": created], "spec": .object(spec)]
-    fixture["b"].node = NodeEvidence(node)
+    fixture["b"].node = NodeEvidence(NodeView(node))
     fixture.loseDNS(on: nil)
     var controller = readyPods.flatMap { count -> CloudController? in
       let workload: JSONValue = [
         "metadata": ["name": "x-cloud-controller-manager", "namespace": "kube-system"],
         "status": ["numberReady": .integer(count)],
       ]
-      return CloudController(workload, kind: "daemonset")
+      return CloudController(WorkloadView(workload), kind: "daemonset")
     }
     controller?.read(log: log)
     fixture.api?.cloudControllers = [controller].compactMap(\.self)

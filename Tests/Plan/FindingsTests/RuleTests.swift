@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import PKI
 import Spec
 import TestSupport
@@ -38,9 +39,12 @@ struct RuleTests {
     return APIEvidence.Webhook.all(in: ["webhooks": [hook]], kind: "k")
   }
 
-  private static let evicting = NodeEvidence(object("DiskPressure", "True"))
+  private static let evicting = NodeEvidence(NodeView(object("DiskPressure", "True")))
   private static let stuck = [
-    APIEvidence.StuckNamespace(object("NamespaceFinalizersRemaining", "True"), at: .now())
+    APIEvidence.StuckNamespace(
+      ObjectView(object("NamespaceFinalizersRemaining", "True")),
+      at: .now()
+    )
   ].compactMap(\.self)
 
   static let cases: [Case] = [
@@ -269,7 +273,7 @@ struct RuleTests {
     Case("kubelet-unreachable b") { $0["b"].node?.proxyError = Failure(.deadline, "timeout") },
     Case("sandbox-fails b") { for name in ["a", "b"] { $0.stick(name, ["hostUsers": false]) } },
     Case("sandbox-fails b?") { $0.stick("shop", ["setHostnameAsFQDN": true]) },
-    Case("") { $0["b"].node = NodeEvidence(object("FDPressure", "True")) },
+    Case("") { $0["b"].node = NodeEvidence(NodeView(object("FDPressure", "True"))) },
     Case("node-cordoned b?") { $0["b"].node?.cordon = .byRun },
     Case("") { $0["b"].node?.cordon = .byUser },
     Case("webhook-down") { $0.api?.deadWebhooks = hooks("Fail", "apps") },
@@ -278,14 +282,17 @@ struct RuleTests {
     },
     Case("addon-missing") { $0.api?.missingObjects = ["service/kube-dns"] },
     Case("api-service-down") {
-      $0.api?.deadExtensions = [APIEvidence.Extension(object("Available", "False"))].compactMap(
-        \.self
-      )
+      $0.api?.deadExtensions = [APIEvidence.Extension(ObjectView(object("Available", "False")))]
+        .compactMap(
+          \.self
+        )
       $0.api?.stuckNamespaces = stuck
     },
     Case("namespace-stuck?") { $0.api?.stuckNamespaces = stuck },
     Case("node-stuck?") {
-      $0.api?.stuckNodes = [APIEvidence.StuckNode(object("Ready", "Unknown"))].compactMap(\.self)
+      $0.api?.stuckNodes = [APIEvidence.StuckNode(NodeView(object("Ready", "Unknown")))].compactMap(
+        \.self
+      )
     },
   ]
 
@@ -314,9 +321,9 @@ struct RuleTests {
       $0.stick("kube-system")
     },
     Case("network-unavailable b") {
-      $0["b"].node = NodeEvidence(object("NetworkUnavailable", "True"))
+      $0["b"].node = NodeEvidence(NodeView(object("NetworkUnavailable", "True")))
     },
-    Case("") { $0["b"].node = NodeEvidence(object("NetworkUnavailable", "False")) },
+    Case("") { $0["b"].node = NodeEvidence(NodeView(object("NetworkUnavailable", "False"))) },
     Case("addon-down?") {
       $0.loseDNS(on: nil)
       $0.api?.addons[0].isOurs = false

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Facts
+import Manifests
 import Testing
 import Values
 
@@ -61,7 +62,7 @@ struct UntrustedPodTests {
       "spec": ["nodeName": "b", "runtimeClassName": runtimeClass.map(JSONValue.string) ?? .null],
       "status": ["phase": .string(phase)],
     ]
-    fixture.api?.untrustedPods = [pod]
+    fixture.api?.untrustedPods = [PodView(pod)]
     let expected = isExposed ? ["b: runs the untrusted pod shop/web outside its sandboxes"] : []
     #expect(fixture.findings.map(\.title) == expected)
     #expect(fixture.findings.isBroken == isExposed)

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import Testing
 import Values
 
@@ -40,7 +41,7 @@ struct WaitingPodTests {
 
   @Test(arguments: cases) func aPodWaitsForTheCluster(pod: JSONValue, awaited: WaitingPod.Awaited?)
   {
-    #expect(WaitingPod(pod, at: Self.now)?.awaited == awaited)
+    #expect(WaitingPod(PodView(pod), at: Self.now)?.awaited == awaited)
   }
 
   @Test(arguments: [
@@ -52,8 +53,8 @@ struct WaitingPodTests {
       "restartCount": 0, "state": ["running": ["startedAt": Self.ago(lastStart)]],
     ]
     let other: JSONValue = ["status": ["containerStatuses": [container]]]
-    let pod = try #require(WaitingPod(Self.creating, at: Self.now))
-    #expect(pod.isDelayed(by: node, with: [other], at: Self.now) == isDelayed)
+    let pod = try #require(WaitingPod(PodView(Self.creating), at: Self.now))
+    #expect(pod.isDelayed(by: NodeView(node), with: [PodView(other)], at: Self.now) == isDelayed)
   }
 
   private static func status(_ reasons: JSONValue...) -> JSONValue {
@@ -75,6 +76,6 @@ struct WaitingPodTests {
     let deployment: JSONValue = [
       "metadata": ["generation": 1], "spec": ["replicas": 1], "status": status,
     ]
-    #expect(deployment.awaitsController == waits)
+    #expect(WorkloadView(deployment).awaitsController == waits)
   }
 }

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import Planner
 import Spec
 import Testing
@@ -67,7 +68,7 @@ struct PoolDepartureTests {
       "spec": ["taints": [["key": .string(taint)]]],
       "status": ["nodeInfo": ["bootID": "boot"], "conditions": [condition]],
     ]
-    #expect(MemberNode(node, address: nil).departure == wanted)
+    #expect(MemberNode(NodeView(node), address: nil).departure == wanted)
   }
 
   @Test func aGroupRecoversFromAScaleToZero() throws {

@@ -385,7 +385,7 @@ import Values
           "nodeName": .string(node), "containers": [["resources": ["requests": ["cpu": "1"]]]],
         ],
       ]
-      return NodePod(pod.merging(change))
+      return NodePod(PodView(pod.merging(change)))
     }
     let pods = [
       pod("web", on: "a"), pod("alone", on: "a", ["metadata": ["ownerReferences": []]]),

@@ -217,7 +217,7 @@ import Values
       ]
     }
     let pods = [pod("1", "2026-01-01T00:00:00Z"), pod("2", "2026-01-02T00:00:00Z")]
-    #expect(RolloutWatch.newest(pods) == [pods[1]])
-    #expect(RolloutWatch.newest([[:]]) == [[:]])
+    #expect(RolloutWatch.newest(pods.map(PodView.init)).map(\.json) == [pods[1]])
+    #expect(RolloutWatch.newest([[:]]).map(\.json) == [[:]])
   }
 }

@@ -1,19 +1,20 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Testing
 import Values
 
 @testable import Engine
 
 @Suite struct PodHistoryTests {
-  private static func pod(_ name: String, _ reason: String, restarts: Int) throws -> JSONValue {
+  private static func pod(_ name: String, _ reason: String, restarts: Int) throws -> PodView {
     let text = """
       {"metadata": {"name": "\(name)", "uid": "\(name)"}, "status": {"containerStatuses": [
         {"name": "sidecar", "restartCount": 40},
         {"name": "main", "restartCount": \(restarts), "state": {"waiting": {"reason": "\(reason)"}}}]}}
       """
-    return try #require(JSONValue.parse(Array(text.utf8)))
+    return PodView(try #require(JSONValue.parse(Array(text.utf8))))
   }
 
   @Test(arguments: [
@@ -34,13 +35,13 @@ import Values
   }
 
   private static func waiting(_ reason: String, _ message: String, spec: JSONValue = [:])
-    -> JSONValue
+    -> PodView
   {
     let state: JSONValue = ["waiting": ["reason": .string(reason), "message": .string(message)]]
     return ["spec": spec, "status": ["containerStatuses": [["state": state]]]]
   }
 
-  private static let backOff: JSONValue = waiting(
+  private static let backOff: PodView = waiting(
     "ImagePullBackOff",
     "Back-off pulling image \"a\""
   )
@@ -58,7 +59,7 @@ import Values
   ])
   func onlyAnswersThatLastEndAWaitEarly(reason: String, message: String, ends: Bool) {
     var history = PodHistory()
-    let pod: JSONValue = Self.waiting(reason, message)
+    let pod: PodView = Self.waiting(reason, message)
     history.note([pod], at: .zero)
     history.note([reason == "ErrImagePull" ? Self.backOff : pod], at: .seconds(12))
     #expect(history.hopeless(at: .seconds(29)) == nil)
@@ -87,7 +88,7 @@ import Values
   @Test func aCrashLoopMayLastWhileAnotherPodIsCreated() throws {
     var history = PodHistory()
     let web = try Self.pod("web", "CrashLoopBackOff", restarts: 0)
-    let database: JSONValue = ["spec": ["nodeName": "a"], "status": ["phase": "Pending"]]
+    let database: PodView = ["spec": ["nodeName": "a"], "status": ["phase": "Pending"]]
     for time in [0, 100] { history.note([web, database], at: .seconds(time)) }
     #expect(history.hopeless(at: .seconds(189)) == nil)
     #expect(history.hopeless(at: .seconds(190))?.pod == "web")
@@ -99,7 +100,7 @@ import Values
     for (ready, container) in [(1, "init"), (0, "init"), (1, "init"), (1, "main"), (2, "main")] {
       let id = JSONValue.string("\(found.count)")
       let status: JSONValue = ["name": .string(container), "containerID": id]
-      let pod: JSONValue = ["metadata": ["uid": id], "status": ["containerStatuses": [status]]]
+      let pod: PodView = ["metadata": ["uid": id], "status": ["containerStatuses": [status]]]
       history.note([pod], counts: ["ready": ready], at: .zero)
       found.append(history.progress)
     }

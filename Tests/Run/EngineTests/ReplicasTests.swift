@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Essentials
+import Manifests
 import Planner
 import Spec
 import Testing

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Synchronization
 import TestSupport
 import Testing
@@ -30,7 +31,7 @@ import Values
         "spec": ["nodeName": .string(node)],
         "status": ["conditions": [["type": "Ready", "status": isReady ? "True" : "False"]]],
       ]
-      return (NodePod(object), isNew)
+      return (NodePod(PodView(object)), isNew)
     }
   }
 

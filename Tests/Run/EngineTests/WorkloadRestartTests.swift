@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Synchronization
 import TestSupport
 import Testing
@@ -259,7 +260,7 @@ import Values
     let annotations: JSONValue = isStatic ? ["kubernetes.io/config.mirror": "1"] : [:]
     let spec: JSONValue = ["hostNetwork": true, "volumes": [["hostPath": ["path": .string(path)]]]]
     let pod: JSONValue = ["metadata": ["annotations": annotations], "spec": spec]
-    #expect(EndpointStaticPodCheck.mayHoldEndpoint(pod) == holds)
+    #expect(EndpointStaticPodCheck.mayHoldEndpoint(PodView(pod)) == holds)
   }
 
   @Test func thePodNetworkComesFirstAndNamespacesTakeTurns() {

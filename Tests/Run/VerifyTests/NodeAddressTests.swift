@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Testing
 import Values
 
@@ -36,7 +37,11 @@ struct NodeAddressTests {
       "metadata": ["annotations": ["alpha.kubernetes.io/provided-node-ip": "192.0.2.1"]],
       "spec": ["providerID": "cloud://1"], "status": status,
     ]
-    let problem: String? = ControlPlaneChecks.problem(of: NodeStatus(node), host, in: cluster)
+    let problem: String? = ControlPlaneChecks.problem(
+      of: NodeStatus(NodeView(node)),
+      host,
+      in: cluster
+    )
     #expect(problem?.hasPrefix("the API server connects to 10.0.0.1") == (fails ? true : nil))
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Testing
 import Values
 
@@ -23,7 +24,7 @@ import Values
     """
 
   private func containers(_ pod: String = pod) throws -> [NodeContainer] {
-    NodeContainer.all(of: try #require(JSONValue.parse(Array(pod.utf8))))
+    NodeContainer.all(of: PodView(try #require(JSONValue.parse(Array(pod.utf8)))))
   }
 
   @Test func rowsAreLikeCrictls() throws {

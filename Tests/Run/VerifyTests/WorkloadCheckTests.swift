@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Engine
+import Manifests
 import PKI
 import Spec
 import TestSupport
@@ -175,7 +176,7 @@ import Values
   func theExitCodeCountsBeforeThePhaseChanges(code: Int, expected: Bool) {
     let state: JSONValue = ["state": ["terminated": ["exitCode": .integer(code)]]]
     let pod: JSONValue = ["status": ["phase": "Running", "containerStatuses": [state]]]
-    #expect(TestPods.hasSucceeded(pod) == expected)
+    #expect(TestPods.hasSucceeded(PodView(pod)) == expected)
   }
 
   @Test func withoutAnyNodeEachCheckSaysWhy() async throws {

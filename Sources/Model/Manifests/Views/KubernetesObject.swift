@@ -56,6 +56,9 @@ extension KubernetesObject {
   package func label(_ key: String) -> String? { metadata["labels"]?[key]?.string }
   package func annotation(_ key: String) -> String? { metadata["annotations"]?[key]?.string }
 
+  /// The revision of a Deployment to which a ReplicaSet or a pod belongs.
+  package var templateHash: String? { label("pod-template-hash") }
+
   /// The owner that manages the object, and replaces it if it is a pod.
   ///
   /// It need not be the first owner. The others only take the object along when they are deleted.

@@ -19,7 +19,8 @@ package struct NodeView: KubernetesObject {
 
   /// Its pod subnets, one for each IP family; old releases have only `podCIDR`.
   package var podCIDRs: [String] {
-    ([spec["podCIDR"]?.string].compactMap(\.self) + (spec["podCIDRs"]?.texts ?? [])).distinct
+    let listed: [String] = spec["podCIDRs"]?.texts ?? []
+    return listed.count > 1 ? listed : spec["podCIDR"]?.string.map { [$0] } ?? listed
   }
 
   package var taints: [Taint] {

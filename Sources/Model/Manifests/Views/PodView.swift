@@ -32,6 +32,16 @@ package struct PodView: KubernetesObject {
     volumes.compactMap { $0["persistentVolumeClaim"]?["claimName"]?.string }
   }
 
+  /// The name of its controller, or else its own.
+  package var ownerName: String { controller.flatMap { $0.name.isEmpty ? nil : $0.name } ?? name }
+
+  /// The node of a DaemonSet's pod, which only its affinity names until it is scheduled.
+  package var destination: String? {
+    let affinity: JSONValue? = spec["affinity"]?["nodeAffinity"]
+    let required: JSONValue? = affinity?["requiredDuringSchedulingIgnoredDuringExecution"]
+    return node ?? required?["nodeSelectorTerms"]?[0]?["matchFields"]?[0]?["values"]?[0]?.string
+  }
+
   /// Whether this is the mirror of a static pod.
   package var isStatic: Bool { annotation("kubernetes.io/config.mirror") != nil }
 
@@ -95,6 +105,8 @@ package struct ContainerStatus: Sendable {
   package var isUnready: Bool { isRunning && json["ready"] == false }
   /// When the running or terminated container started: `2026-01-31T12:00:00Z`.
   package var started: String? { (state["running"] ?? state["terminated"])?["startedAt"]?.string }
+
+  package var startTime: Timestamp? { started.flatMap(Timestamp.init(rfc3339:)) }
 
   package var wait: Wait? {
     state["waiting"].map { Wait(reason: $0["reason"]?.string, message: $0["message"]?.string) }

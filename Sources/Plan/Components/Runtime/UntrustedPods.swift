@@ -1,8 +1,9 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+package import Manifests
 package import Spec
-package import Values
+import Values
 
 /// Keeps pods that CRI-O's annotation marks as untrusted off the host's kernel.
 ///
@@ -19,20 +20,20 @@ package enum UntrustedPods {
   /// Whether a pod has the annotation with any value but `true`, as CRI-O reads it.
   ///
   /// Source: cri-o v1.11.15 server/sandbox_run.go, trustedSandbox.
-  package static func includes(_ pod: JSONValue) -> Bool {
-    pod["metadata"]?["annotations"]?[annotation]?.string.map { $0 != "true" } ?? false
+  package static func includes(_ pod: PodView) -> Bool {
+    pod.annotation(annotation).map { $0 != "true" } ?? false
   }
 
   /// Whether the runtime of `host` runs a pod in one of its sandboxes.
-  package static func isSandboxed(_ pod: JSONValue, on host: HostSpec, in cluster: ClusterSpec)
+  package static func isSandboxed(_ pod: PodView, on host: HostSpec, in cluster: ClusterSpec)
     -> Bool
   {
-    let runtimeClass: String? = pod["spec"]?["runtimeClassName"]?.string
+    let runtimeClass: String? = pod.runtimeClass
     return host.runtime.handlers.filter { $0.kernel == .own }.contains { handler in
       let request = HandlerRequest(for: handler, on: host, in: cluster)
       if let runtimeClass { return runtimeClass == request.runtimeClass }
       return request.annotations.contains { key, value in
-        key == annotation || pod["metadata"]?["annotations"]?[key]?.string == value
+        key == annotation || pod.annotation(key) == value
       }
     }
   }

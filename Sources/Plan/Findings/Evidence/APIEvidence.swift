@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Manifests
 package import Values
 
 /// The state of the API and the add-ons, as the API reports it.
@@ -33,7 +34,7 @@ package struct APIEvidence: Sendable {
   /// The nodes with a pod that is a few seconds past its grace period, which alone is no fault.
   package var nodesWithLatePods: Set<String> = []
   /// The pods that an annotation marks as untrusted; read only if the spec has a sandbox.
-  package var untrustedPods: [JSONValue] = []
+  package var untrustedPods: [PodView] = []
   /// Whether all ServiceCIDR objects are being deleted.
   package var hasDeletedServiceNetwork: Bool = false
   /// Read only if a node waits for a cloud controller manager.
@@ -70,7 +71,7 @@ package struct APIEvidence: Sendable {
         }
         return Self(
           name: hook["name"]?.string ?? "",
-          configuration: "\(kind)/\(object.objectName)",
+          configuration: "\(kind)/\(ObjectView(object).name)",
           namespace: service["namespace"]?.string ?? "",
           service: service["name"]?.string ?? "",
           resources: listed("resources"),
@@ -87,12 +88,12 @@ package struct APIEvidence: Sendable {
     let service: String
     let message: String
 
-    package init?(_ object: JSONValue) {
-      guard let target = object["spec"]?["service"],
-        let condition = object.conditions(with: "False").first(where: { $0["type"] == "Available" })
+    package init?(_ object: ObjectView) {
+      guard let target = object.spec["service"], let condition = object.condition("Available"),
+        condition.isFalse
       else { return nil }
-      name = object.objectName
-      message = condition["message"]?.string ?? ""
+      name = object.name
+      message = condition.message ?? ""
       namespace = target["namespace"]?.string ?? ""
       service = target["name"]?.string ?? ""
     }
@@ -103,17 +104,12 @@ package struct APIEvidence: Sendable {
     let messages: [String]
 
     /// Returns nil unless the object has waited for finalizers for a minute.
-    package init?(_ object: JSONValue, at now: Timestamp) {
-      let conditions = object.conditions(with: "True")
-      guard
-        let since = object["metadata"]?["deletionTimestamp"]?.string.flatMap(
-          Timestamp.init(rfc3339:)
-        ),
-        since.advanced(bySeconds: 60) < now,
-        conditions.contains(where: { $0["type"] == "NamespaceFinalizersRemaining" })
+    package init?(_ object: ObjectView, at now: Timestamp) {
+      guard let since = object.deletionTime, since.advanced(bySeconds: 60) < now,
+        object.condition("NamespaceFinalizersRemaining")?.isTrue == true
       else { return nil }
-      name = object.objectName
-      messages = conditions.compactMap { $0["message"]?.string }
+      name = object.name
+      messages = object.conditions.filter(\.isTrue).compactMap(\.message)
     }
   }
 
@@ -122,12 +118,10 @@ package struct APIEvidence: Sendable {
     let finalizers: [String]
 
     /// Returns nil unless the Node is being deleted, and no controller can still be draining it.
-    package init?(_ object: JSONValue) {
-      guard object["metadata"]?["deletionTimestamp"] != nil,
-        !object.conditions(with: "True").contains(where: { $0["type"] == "Ready" })
-      else { return nil }
-      name = object.objectName
-      finalizers = (object["metadata"]?["finalizers"]?.array ?? []).compactMap(\.string)
+    package init?(_ object: NodeView) {
+      guard object.isTerminating, !object.isReady else { return nil }
+      name = object.name
+      finalizers = object.finalizers
     }
   }
 
@@ -143,22 +137,14 @@ package struct APIEvidence: Sendable {
     package var problem: Failure?
 
     /// Reads a Deployment.
-    package init(_ object: JSONValue) {
-      name = object.objectName
-      let priority: String? = object["spec"]?["template"]?["spec"]?["priorityClassName"]?.string
-      isCritical = priority?.hasPrefix("system-") == true
-      wanted = object["spec"]?["replicas"]?.integer ?? 1
-      ready = object["status"]?["readyReplicas"]?.integer ?? 0
-      let refusal = object.conditions(with: "True").first { $0["type"] == "ReplicaFailure" }
-      problem = refusal?["message"]?.string.map { Failure(.step, $0) }
+    package init(_ object: WorkloadView) {
+      name = object.name
+      isCritical = object.template.priorityClass?.hasPrefix("system-") == true
+      wanted = object.replicas
+      ready = object.count("readyReplicas")
+      if let refusal = object.condition("ReplicaFailure"), refusal.isTrue {
+        problem = refusal.message.map { Failure(.step, $0) }
+      }
     }
-  }
-}
-
-extension JSONValue {
-  fileprivate var objectName: String { self["metadata"]?["name"]?.string ?? "" }
-
-  func conditions(with status: JSONValue) -> [JSONValue] {
-    (self["status"]?["conditions"]?.array ?? []).filter { $0["status"] == status }
   }
 }

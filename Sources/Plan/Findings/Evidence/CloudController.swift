@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Manifests
 import Spec
 package import Values
 
@@ -19,22 +20,19 @@ package struct CloudController: Sendable {
   /// Returns nil for any other workload.
   ///
   /// Autoscalers also have the flag `--cloud-provider`, but do not tolerate the taint.
-  package init?(_ workload: JSONValue, kind: String) {
-    let name: String = workload["metadata"]?["name"]?.string ?? ""
-    let pod: JSONValue? = workload["spec"]?["template"]?["spec"]
-    let words: [JSONValue] = (pod?["containers"]?.array ?? []).flatMap {
+  package init?(_ workload: WorkloadView, kind: String) {
+    let name: String = workload.name
+    let pod: PodView = workload.template
+    let words: [JSONValue] = pod.containers.flatMap {
       ($0["command"]?.array ?? []) + ($0["args"]?.array ?? [])
     }
     let hasFlag: Bool = words.contains { $0.string?.hasPrefix("--cloud-provider") == true }
-    let tolerates: Bool = (pod?["tolerations"]?.array ?? []).contains {
+    let tolerates: Bool = pod.tolerations.contains {
       $0["key"]?.string == CloudProvider.taintKey
     }
     guard name.contains("cloud-controller") || hasFlag && tolerates else { return nil }
-    arguments = "-n \(workload["metadata"]?["namespace"]?.string ?? "") \(kind)/\(name)"
-    let ready: JSONValue? = workload["status"]?[
-      kind == "daemonset" ? "numberReady" : "readyReplicas"
-    ]
-    isReady = ready?.integer ?? 0 > 0
+    arguments = "-n \(workload.namespace) \(kind)/\(name)"
+    isReady = workload.count(kind == "daemonset" ? "numberReady" : "readyReplicas") > 0
   }
 
   /// Keeps only the errors about nodes, because other lines may have secrets.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import Facts
+package import Manifests
 package import PKI
 package import Spec
 package import Values
@@ -150,27 +151,20 @@ package struct NodeEvidence: Sendable {
   package var warnings: [String] = []
 
   /// Reads the conditions of a Node object.
-  package init(_ node: JSONValue) {
+  package init(_ node: NodeView) {
     since = node.readinessChange
     deletion = APIEvidence.StuckNode(node)
-    labels = Set((node["metadata"]?["labels"]?.object ?? [:]).keys)
-    let creation: String? = node["metadata"]?["creationTimestamp"]?.string
-    created = Int(creation.flatMap(Timestamp.init(rfc3339:))?.seconds ?? 0)
-    isUninitialized = (node["spec"]?["taints"]?.array ?? []).contains {
-      $0["key"]?.string == CloudProvider.taintKey
+    labels = Set(node.labels.keys)
+    created = Int(node.creationTime?.seconds ?? 0)
+    isUninitialized = node.taints.contains { $0.key == CloudProvider.taintKey }
+    providerID = node.providerID
+    subnets = node.podCIDRs.compactMap(CIDR.init)
+    networkError = node.condition("NetworkUnavailable").flatMap {
+      $0.isTrue ? $0.message ?? "" : nil
     }
-    providerID = node["spec"]?["providerID"]?.string
-    let listed: [JSONValue] = node["spec"]?["podCIDRs"]?.array ?? []
-    subnets =
-      (listed + [node["spec"]?["podCIDR"]].compactMap(\.self))
-      .compactMap { $0.string.flatMap(CIDR.init) }.distinct
-    networkError = node.conditions(with: "True").first { $0["type"] == "NetworkUnavailable" }
-      .map { $0["message"]?.string ?? "" }
-    for condition in node.conditions(with: "True") {
-      guard let type = condition["type"]?.string, NodePressure.kinds[type] != nil else {
-        continue
-      }
-      pressures[type] = condition["message"]?.string ?? ""
+    for condition in node.conditions where condition.isTrue {
+      guard NodePressure.kinds[condition.type] != nil else { continue }
+      pressures[condition.type] = condition.message ?? ""
     }
   }
 }

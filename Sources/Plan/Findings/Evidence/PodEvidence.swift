@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Manifests
 package import Values
 
 /// A pod that its kubelet has failed to start for some time.
@@ -20,28 +21,27 @@ package struct StuckPod: Sendable {
   var lacksSandbox: Bool { Self.sandboxReasons.contains(reason) }
 
   /// `reason` and `message` are those of the kubelet's event.
-  package init(_ pod: JSONValue, reason: String, message: String) {
-    let metadata: JSONValue? = pod["metadata"]
-    let spec: JSONValue? = pod["spec"]
-    namespace = metadata?["namespace"]?.string ?? ""
-    owner = metadata?["ownerReferences"]?[0]?["name"]?.string ?? metadata?["name"]?.string ?? ""
+  package init(_ pod: PodView, reason: String, message: String) {
+    let spec: JSONValue = pod.spec
+    namespace = pod.namespace
+    owner = pod.ownerName
     self.reason = reason
     self.message = message
-    let security: JSONValue? = spec?["securityContext"]
+    let security: JSONValue? = spec["securityContext"]
     let wishes: [JSONValue?] = [
-      spec?["runtimeClassName"], spec?["hostUsers"], spec?["setHostnameAsFQDN"],
-      spec?["hostnameOverride"], spec?["resources"], spec?["dnsConfig"], security?["sysctls"],
+      spec["runtimeClassName"], spec["hostUsers"], spec["setHostnameAsFQDN"],
+      spec["hostnameOverride"], spec["resources"], spec["dnsConfig"], security?["sysctls"],
       security?["seLinuxOptions"], security?["seccompProfile"]?["localhostProfile"],
     ]
     // Runtimes refuse a sandbox that has a group and no user.
     let lacksUser: Bool = security?["runAsGroup"] != nil && security?["runAsUser"] == nil
     // CNI plugins take their options from annotations.
-    let asksNetwork: Bool = (metadata?["annotations"]?.object ?? [:]).keys.contains { key in
+    let asksNetwork: Bool = pod.annotations.keys.contains { key in
       ["cni", "network", "bandwidth", "vpc.", "ipam"].contains { key.contains($0) }
     }
     isPlain =
       wishes.allSatisfy { $0 == nil } && !asksNetwork && !lacksUser
-      && (spec?["containers"]?.array ?? []).allSatisfy(Self.isPlain)
+      && pod.containers.allSatisfy(Self.isPlain)
   }
 
   /// Whether the container has no hostPort, and a memory limit that leaves room for the runtime.
@@ -75,11 +75,11 @@ package struct SystemPod: Sendable {
   let state: State
   let problem: Failure
 
-  package init(_ pod: JSONValue, of workload: String, _ state: State, _ problem: Failure) {
+  package init(_ pod: PodView, of workload: String, _ state: State, _ problem: Failure) {
     self.workload = workload
     self.state = state
     self.problem = problem
-    isAgent = pod["spec"]?["hostNetwork"] == true
+    isAgent = pod.usesHostNetwork
     since = pod.readinessChange
   }
 }
@@ -109,10 +109,9 @@ package struct TrafficProbe: Sendable {
   }
 }
 
-extension JSONValue {
+extension KubernetesObject {
   /// When the condition Ready of a node or a pod last changed, in seconds since 1970.
   var readinessChange: Int {
-    let ready: JSONValue? = self["status"]?["conditions"]?.array.first { $0["type"] == "Ready" }
-    return Int(ready?["lastTransitionTime"]?.string.flatMap(Timestamp.init(rfc3339:))?.seconds ?? 0)
+    Int(condition("Ready")?.changeTime?.seconds ?? 0)
   }
 }

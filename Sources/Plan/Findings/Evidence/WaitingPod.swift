@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+package import Manifests
 package import Values
 
 /// A pod that has been Pending for longer than it would be in a healthy cluster.
@@ -27,100 +28,88 @@ package struct WaitingPod: Sendable {
   }
 
   /// Returns nil for a pod that is new, or that may be waiting for its own dependencies.
-  package init?(_ pod: JSONValue, at now: Timestamp) {
-    let metadata: JSONValue? = pod["metadata"]
-    let spec: JSONValue? = pod["spec"]
-    let status: JSONValue? = pod["status"]
-    let scheduled: JSONValue? = status?["conditions"]?.array.first { $0["type"] == "PodScheduled" }
-    let since: JSONValue? = scheduled?["lastTransitionTime"] ?? metadata?["creationTimestamp"]
-    guard metadata?["deletionTimestamp"] == nil, Self.isOld(since, at: now) else { return nil }
-    name = "\(metadata?["namespace"]?.string ?? "")/\(metadata?["name"]?.string ?? "")"
-    guard let node = spec?["nodeName"]?.string else {
+  package init?(_ pod: PodView, at now: Timestamp) {
+    let scheduled: ObjectCondition? = pod.condition("PodScheduled")
+    let since: Timestamp? = scheduled?.changeTime ?? pod.creationTime
+    guard !pod.isTerminating, Self.isOld(since, at: now) else { return nil }
+    name = pod.qualifiedName
+    guard let node = pod.node else {
       // A scheduling attempt or a scheduling gate sets this condition.
-      guard scheduled == nil, spec?["schedulerName"] == "default-scheduler",
-        spec?["resourceClaims"] == nil
+      guard scheduled == nil, pod.spec["schedulerName"] == "default-scheduler",
+        pod.spec["resourceClaims"] == nil
       else { return nil }
       awaited = .scheduler
       return
     }
-    guard status?["startTime"] != nil else {
+    guard pod.status["startTime"] != nil else {
       awaited = .kubelet(node: node)
       return
     }
-    let containers: [JSONValue] = spec?["containers"]?.array ?? []
+    let containers: [JSONValue] = pod.containers
     guard Self.needsOnlyImages(pod),
       !containers.contains(where: { $0["imagePullPolicy"] == "Always" }),
-      (status?["containerStatuses"]?.array ?? []).allSatisfy(Self.waitsForRuntime)
+      pod.containerStatuses.allSatisfy(Self.waitsForRuntime)
     else { return nil }
     let pulled: [JSONValue] = containers.filter { $0["imagePullPolicy"] != "Never" }
     awaited = .runtime(node: node, images: pulled.compactMap { $0["image"]?.string })
   }
 
   /// Whether a time is longer ago than `patience`.
-  package static func isOld(_ time: JSONValue?, at now: Timestamp) -> Bool {
-    time?.string.flatMap(Timestamp.init(rfc3339:)).map { $0.advanced(bySeconds: patience) < now }
-      ?? false
+  package static func isOld(_ time: Timestamp?, at now: Timestamp) -> Bool {
+    time.map { $0.advanced(bySeconds: patience) < now } ?? false
   }
 
   /// Whether `node` is the only possible reason why the pod has not started.
   ///
-  /// `node` is the Node object, and `pods` are the pods on it.
-  package func isDelayed(by node: JSONValue, with pods: [JSONValue], at now: Timestamp) -> Bool {
-    let containers: [JSONValue] = pods.flatMap { $0["status"]?["containerStatuses"]?.array ?? [] }
-    let isBusy: Bool = containers.contains { container in
-      let state: JSONValue? = container["state"]?["running"] ?? container["state"]?["terminated"]
-      return container["restartCount"] == 0 && state?["startedAt"]?.string != nil
-        && !Self.isOld(state?["startedAt"], at: now)
+  /// `pods` are the pods on it.
+  package func isDelayed(by node: NodeView, with pods: [PodView], at now: Timestamp) -> Bool {
+    let isBusy: Bool = pods.flatMap(\.containerStatuses).contains {
+      $0.restarts == 0 && $0.started != nil && !Self.isOld($0.startTime, at: now)
     }
     guard case .runtime(_, let images) = awaited else { return !isBusy }
-    let present: [String] = (node["status"]?["images"]?.array ?? []).flatMap {
-      ($0["names"]?.array ?? []).compactMap(\.string)
-    }
+    let present: [String] = node.images
     return !isBusy
       && images.allSatisfy { image in present.contains { $0 == image || $0.hasSuffix("/\(image)") }
       }
   }
 
-  private static func needsOnlyImages(_ pod: JSONValue) -> Bool {
-    let spec: JSONValue? = pod["spec"]
-    let hasSimpleVolumes: Bool = (spec?["volumes"]?.array ?? []).allSatisfy { volume in
+  private static func needsOnlyImages(_ pod: PodView) -> Bool {
+    let hasSimpleVolumes: Bool = pod.volumes.allSatisfy { volume in
       volume["emptyDir"] != nil || volume["downwardAPI"] != nil
         || volume["name"]?.string?.hasPrefix("kube-api-access-") == true
         // Before Kubernetes 1.21, the token is in a Secret.
-        || volume["name"]?.string?.hasPrefix("\(spec?["serviceAccountName"]?.string ?? "")-token-")
+        || volume["name"]?.string?.hasPrefix(
+          "\(pod.spec["serviceAccountName"]?.string ?? "")-token-"
+        )
           == true
     }
     // A container counts as being created until its postStart hook has ended.
-    let hasHook: Bool = (spec?["containers"]?.array ?? []).contains {
+    let hasHook: Bool = pod.containers.contains {
       $0["lifecycle"]?["postStart"] != nil
     }
-    return hasSimpleVolumes && !hasHook && spec?["initContainers"] == nil
-      && spec?["resourceClaims"] == nil && StuckPod(pod, reason: "", message: "").isPlain
+    return hasSimpleVolumes && !hasHook && pod.spec["initContainers"] == nil
+      && pod.spec["resourceClaims"] == nil && StuckPod(pod, reason: "", message: "").isPlain
   }
 
-  private static func waitsForRuntime(_ container: JSONValue) -> Bool {
-    let waiting: JSONValue? = container["state"]?["waiting"]
+  private static func waitsForRuntime(_ container: ContainerStatus) -> Bool {
+    let waiting: ContainerStatus.Wait? = container.wait
     // Other errors at this step may come from the image, such as an unknown user.
-    return waiting?["reason"] == "ContainerCreating"
-      || waiting?["reason"] == "CreateContainerError"
-        && KnownError.ofImageStore.contains { waiting?["message"]?.string?.contains($0) == true }
+    return waiting?.reason == "ContainerCreating"
+      || waiting?.reason == "CreateContainerError"
+        && KnownError.ofImageStore.contains { waiting?.message?.contains($0) == true }
   }
 }
 
-extension JSONValue {
+extension WorkloadView {
   /// Whether the controller manager has yet to observe a Deployment's change, or to create its
   /// first pod.
   package var awaitsController: Bool {
-    let generation: Int = self["metadata"]?["generation"]?.integer ?? 0
-    let status: JSONValue? = self["status"]
-    let isRefused: Bool = conditions(with: "False").contains {
-      $0["reason"] == "ReplicaSetCreateError"
-    }
-    guard self["metadata"]?["deletionTimestamp"] == nil, !isRefused else { return false }
-    if status?["observedGeneration"]?.integer ?? 0 < generation { return true }
+    let isRefused: Bool = conditions.contains { $0.isFalse && $0.reason == "ReplicaSetCreateError" }
+    guard !isTerminating, !isRefused else { return false }
+    guard isObserved else { return true }
     // A quota or a policy that refuses the pods leaves the condition ReplicaFailure.
-    let reasons: [JSONValue?] = conditions(with: "True").map { $0["reason"] }
-    return generation == 1 && self["spec"]?["replicas"] != 0 && status?["replicas"] == nil
+    let reasons: [String?] = conditions.filter(\.isTrue).map(\.reason)
+    return generation == 1 && replicas != 0 && status["replicas"] == nil
       && reasons == ["NewReplicaSetCreated"]
   }
 }

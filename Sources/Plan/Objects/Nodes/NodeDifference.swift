@@ -40,7 +40,8 @@ package struct NodeDifference: Sendable, Equatable {
     let (labels, stale) = part("labels", managed.labels)
     var (annotations, staleAnnotations) = part("annotations", managed.annotations ?? [])
 
-    let list = TaintList(node?["spec"]?["taints"]?.array ?? [])
+    let view: NodeView? = node.map(NodeView.init)
+    let list = TaintList(view?.spec["taints"]?.array ?? [])
     let kept = Set(taints.map(\.identity))
     let added = taints.filter { !list.holds($0) }
     let removed = managed.taints.filter { identity in
@@ -51,11 +52,11 @@ package struct NodeDifference: Sendable, Equatable {
     // The drain annotation shows that an interrupted run cordoned the node. It is removed even if
     // somebody has uncordoned the node since, or a later manual cordon would look like
     // Kubewright's.
-    let isCordoned = !staysCordoned && node.map(DrainAnnotation.cordons) == true
-    let isMarked = !staysCordoned && node?["metadata"]?["annotations"]?[DrainAnnotation.key] != nil
+    let isCordoned = !staysCordoned && view.map(DrainAnnotation.cordons) == true
+    let isMarked = !staysCordoned && view?.annotation(DrainAnnotation.key) != nil
     let drain = isCordoned ? ["uncordon"] : isMarked ? ["forget an interrupted drain"] : []
     // A kubelet sets the ID only when it registers, and the API accepts only a node's first ID.
-    let newID: String? = node != nil && node?["spec"]?["providerID"] == nil ? providerID : nil
+    let newID: String? = node != nil && view?.providerID == nil ? providerID : nil
     var others: [String] =
       (node?.satisfies(wanted) == true ? [] : [what]) + added.map { "taint \($0)" }
       + removed.map { "remove taint \($0)" } + stale.map { "remove label \($0)" }
@@ -72,7 +73,7 @@ package struct NodeDifference: Sendable, Equatable {
     var metadata: [String: JSONValue] = ["labels": .object(labels)]
     if isMarked { annotations[DrainAnnotation.key] = .null }
     if !annotations.isEmpty { metadata["annotations"] = .object(annotations) }
-    metadata["resourceVersion"] = node?["metadata"]?["resourceVersion"]
+    metadata["resourceVersion"] = view?.resourceVersion.map(JSONValue.string)
     var spec = wanted["spec"]?.object ?? [:]
     if let newID { spec["providerID"] = .string(newID) }
     if isCordoned { spec["unschedulable"] = .null }

@@ -2,6 +2,7 @@
 
 package import Components
 import Facts
+import Manifests
 package import Planner
 import Resources
 package import Spec
@@ -94,8 +95,8 @@ package struct NodePlanner: Sendable {
   /// an edit of `kubernetes.providerID`.
   private func isReplaced(_ node: JSONValue, by host: Host) -> Bool {
     guard let facts = facts[host.name], let id = facts.providerID,
-      let old = node["spec"]?["providerID"]?.string,
-      let machine = node["status"]?["nodeInfo"]?["machineID"]?.string
+      let old = NodeView(node).providerID,
+      let machine = NodeView(node).machineID
     else { return false }
     return old != id && !machine.isEmpty && !facts.machineID.isEmpty && machine != facts.machineID
   }

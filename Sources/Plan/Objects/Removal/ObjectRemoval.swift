@@ -44,7 +44,7 @@ extension ObjectRemoval {
         live.namespace == nil || $0.namespace ?? "default" == live.namespace
       }
       guard isWanted != true, !live.name.isEmpty, item["metadata"]?["ownerReferences"] == nil,
-        item["metadata"]?["deletionTimestamp"] == nil, isApplied(item, kind)
+        !live.view.isTerminating, isApplied(item, kind)
       else { return nil }
       let chart = charts.first { $0.spec.release == live.release }
       guard chart?.stillNeeds(live) != true else { return nil }
@@ -90,9 +90,7 @@ extension ObjectRemoval {
 
   /// The data that the object's finalizers may delete; a plan cannot be more precise.
   var finalizerLosses: [Loss] {
-    let names: [String] = (live?.content["metadata"]?["finalizers"]?.array ?? []).compactMap(
-      \.string
-    )
+    let names: [String] = live?.view.finalizers ?? []
     guard patch == nil, !names.isEmpty else { return [] }
     let detail: String =
       "its finalizer \(names.joined(separator: ", ")) may delete what it stands for"

@@ -84,7 +84,7 @@ package enum PublishedAuthorities {
   }
 
   private static func previous(in object: JSONValue) -> [String] {
-    certificates(object["metadata"]?["annotations"]?[annotation]?.string)
+    certificates(ObjectView(object).annotation(annotation))
   }
 
   private static func certificates(_ text: String?) -> [String] {

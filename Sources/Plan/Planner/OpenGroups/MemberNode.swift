@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+package import Manifests
 package import Values
 
 /// The state of a Node object.
@@ -14,7 +15,7 @@ package struct MemberNode: Sendable, Equatable {
   }
 
   /// Source: kubernetes.io/docs/reference/labels-annotations-taints.
-  private static let taints: [JSONValue?] = [
+  private static let taints: [String] = [
     "node.kubernetes.io/out-of-service", "node.cloudprovider.kubernetes.io/shutdown",
   ]
 
@@ -39,27 +40,27 @@ package struct MemberNode: Sendable, Equatable {
   }
 
   /// Reads a Node object.
-  package init(_ node: JSONValue, address: IPAddress?) {
-    func time(_ value: JSONValue?) -> Timestamp? {
-      value?.string.flatMap { Timestamp(rfc3339: $0) }
-    }
-    let status: JSONValue? = node["status"]
-    let ready: JSONValue? = status?["conditions"]?.array.first { $0["type"] == "Ready" }
+  package init(_ node: NodeView, address: IPAddress?) {
+    let ready: ObjectCondition? = node.condition("Ready")
     self.address = address
-    hasSubnet = node["spec"]?["podCIDR"]?.string != nil
-    unreadySince = ready?["status"] == "True" ? nil : time(ready?["lastTransitionTime"])
-    silentSince = ready?["status"] == "Unknown" ? unreadySince : nil
+    hasSubnet = !node.podCIDRs.isEmpty
+    unreadySince = node.isReady ? nil : ready?.changeTime
+    silentSince = ready?.isUnknown == true ? unreadySince : nil
     hasAttachedVolumes = ["volumesAttached", "volumesInUse"].contains {
-      status?[$0]?.array.isEmpty == false
+      node.status[$0]?.array.isEmpty == false
     }
-    created = time(node["metadata"]?["creationTimestamp"])
-    let boot: String = status?["nodeInfo"]?["bootID"]?.string ?? ""
-    let taints: [JSONValue] = node["spec"]?["taints"]?.array ?? []
-    if !boot.isEmpty, node["metadata"]?["annotations"]?[MemberScripts.notice]?.string == boot {
+    created = node.creationTime
+    if Self.hasGivenNotice(node) {
       departure = .notice
-    } else if silentSince != nil, taints.contains(where: { Self.taints.contains($0["key"]) }) {
+    } else if silentSince != nil, node.taints.contains(where: { Self.taints.contains($0.key) }) {
       departure = .taint
     }
+  }
+
+  /// Whether the machine has said in its present boot that it shuts down.
+  package static func hasGivenNotice(_ node: NodeView) -> Bool {
+    guard let boot = node.bootID, !boot.isEmpty else { return false }
+    return node.annotation(MemberScripts.notice) == boot
   }
 
   /// Whether the kubelet has stopped reporting, even if Kubernetes has not noticed yet.

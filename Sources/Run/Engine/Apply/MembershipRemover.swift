@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Facts
+import Manifests
 import Values
 
 /// Runs the steps that remove members from etcd and nodes from the API.
@@ -67,7 +68,7 @@ struct MembershipRemover: Sendable {
     if machine == nil { try await api.revokeRights(of: name) }
     let path = "/api/v1/nodes/\(name)"
     guard let node = try await api.get(path) else { return "has no node in the cluster" }
-    if let machine, let provider = node["spec"]?["providerID"]?.string,
+    if let machine, let provider = NodeView(node).providerID,
       provider.split(separator: "/").last.map(String.init) != machine
     {
       return "the node \(name) stays, because it belongs to another instance now: "

@@ -40,13 +40,12 @@ struct APIReader: Sendable {
     async let webhooks = optional { try await self.deadWebhooks() }
     async let leases = optional { try await self.leases() }
     async let extensions = optional {
-      try await api.list("/apis/apiregistration.k8s.io/v1/apiservices").compactMap(
-        APIEvidence.Extension.init
-      )
+      try await api.list("/apis/apiregistration.k8s.io/v1/apiservices", ObjectView.init)
+        .compactMap(APIEvidence.Extension.init)
     }
     async let namespaces = optional {
       try await api.list("/api/v1/namespaces?fieldSelector=status.phase%3DTerminating")
-        .compactMap { APIEvidence.StuckNamespace($0, at: .now()) }
+        .compactMap { APIEvidence.StuckNamespace(ObjectView($0), at: .now()) }
     }
     async let expiries = optional { () async throws -> [Expiry] in
       guard cluster.manages(.addons) else { return [] }
@@ -78,7 +77,7 @@ struct APIReader: Sendable {
     async let waiting = optional { try await outcomes.waitingPods(on: running, at: now) }
     async let overdue = optional { try await api.overduePods(at: now) }
     let hasSandbox: Bool = !UntrustedPods.sandboxes(in: cluster).isEmpty
-    async let untrusted = optional { () async throws -> [JSONValue] in
+    async let untrusted = optional { () async throws -> [PodView] in
       hasSandbox ? try await api.pods(where: UntrustedPods.includes) : []
     }
     async let policies = optional { try await self.unenforcedPolicies() }
@@ -95,7 +94,7 @@ struct APIReader: Sendable {
     reading.api.missingPermissions = reading.take("permissions", try await permissions)
     let ranges: [JSONValue] = reading.take("ServiceCIDR objects", try await networks)
     reading.api.hasDeletedServiceNetwork =
-      !ranges.isEmpty && ranges.allSatisfy { $0["metadata"]?["deletionTimestamp"] != nil }
+      !ranges.isEmpty && ranges.allSatisfy { ObjectView($0).isTerminating }
     reading.api.untrustedPods = reading.take("untrusted pods", try await untrusted)
     reading.api.unenforcedPolicies = reading.take("NetworkPolicy objects", try await policies)
     reading.api.ignoredDeployments = reading.take("controllers", try await ignored)
@@ -151,8 +150,7 @@ struct APIReader: Sendable {
   private func unenforcedPolicies() async throws -> [String] {
     guard clients.cluster.network.ignoresPolicies else { return [] }
     let names: [String] = try await api.skim("/apis/networking.k8s.io/v1/networkpolicies") {
-      let metadata: JSONValue? = $0["metadata"]
-      return "\(metadata?["namespace"]?.string ?? "")/\(metadata?["name"]?.string ?? "")"
+      ObjectView($0).qualifiedName
     }
     let policies: [String] = names.filter { !$0.hasPrefix("kubewright-verify-") }
     guard !policies.isEmpty else { return [] }
@@ -168,7 +166,8 @@ struct APIReader: Sendable {
     try await Response(within: limit * 2, read)
   }
 
-  private static func node(_ object: JSONValue) -> Node {
+  private static func node(_ json: JSONValue) -> Node {
+    let object = NodeView(json)
     let status = NodeStatus(object)
     var node = NodeEvidence(object)
     node.isReady = status.ready
@@ -202,10 +201,10 @@ struct APIReader: Sendable {
   }
 
   private func leases() async throws -> [(String, Int)] {
-    try await api.list("/apis/coordination.k8s.io/v1/namespaces/kube-system/leases").compactMap {
-      lease in
-      let time = lease["spec"]?["renewTime"]?.string.flatMap(Timestamp.init(rfc3339:))
-      return time.map { (lease["metadata"]?["name"]?.string ?? "", Int($0.seconds)) }
+    let path: String = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases"
+    return try await api.list(path, ObjectView.init).compactMap { lease in
+      let time = lease.spec["renewTime"]?.string.flatMap(Timestamp.init(rfc3339:))
+      return time.map { (lease.name, Int($0.seconds)) }
     }
   }
 
@@ -215,7 +214,7 @@ struct APIReader: Sendable {
         return hook
       }
       // A Service without a selector points to a webhook server outside the cluster.
-      guard service["spec"]?["selector"] != nil else { return nil }
+      guard ServiceView(service).hasSelector else { return nil }
       let subsets =
         try await get("endpoints", hook.service, in: hook.namespace)?["subsets"]?.array ?? []
       return subsets.contains { $0["addresses"] != nil } ? nil : hook
@@ -244,7 +243,7 @@ struct APIReader: Sendable {
     for (object, live) in zip(objects, live) {
       if live == nil { found.missingObjects.append(object.title) }
       guard let live, object.kind == "Deployment" else { continue }
-      found.addons.append(try await pods.addon(live, withLog: true).addon)
+      found.addons.append(try await pods.addon(WorkloadView(live), withLog: true).addon)
     }
     return found
   }

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Findings
+import Manifests
 import Spec
 import Values
 
@@ -45,24 +46,20 @@ struct ControlPlaneActivityReader: Sendable {
   /// Returns the Deployments, among the first 500, that the controller manager has not reconciled
   /// in time.
   func ignoredDeployments(at now: Timestamp) async throws -> [String] {
-    let list: [JSONValue] = try await api.list("/apis/apps/v1/deployments", limit: 500) { $0 }
-    let suspects: [JSONValue] = list.filter { deployment in
-      let metadata: JSONValue? = deployment["metadata"]
-      let edits: [JSONValue] = (metadata?["managedFields"]?.array ?? []).compactMap { $0["time"] }
-      return deployment.awaitsController
-        && (edits + [metadata?["creationTimestamp"]]).allSatisfy { WaitingPod.isOld($0, at: now) }
+    let path: String = Workload.Kind.deployment.path()
+    let list: [WorkloadView] = try await api.list(path, limit: 500, WorkloadView.init)
+    let suspects: [WorkloadView] = list.filter { deployment in
+      let edits: [String] = deployment.managedFields.compactMap { $0["time"]?.string }
+      let times: [Timestamp?] = (edits + [deployment.created]).map(Timestamp.init(rfc3339:))
+      return deployment.awaitsController && times.allSatisfy { WaitingPod.isOld($0, at: now) }
     }
     guard !suspects.isEmpty else { return [] }
     // Some edits, such as scaling, leave no timestamp and may be recent. Wait, then check again.
     try await Task.sleep(for: .seconds(2))
     return try await Array(suspects.prefix(8)).concurrentMap { suspect -> String? in
-      let names: [String] = ["namespace", "name"].map { suspect["metadata"]?[$0]?.string ?? "" }
-      let again: JSONValue? = try await api.get(
-        "/apis/apps/v1/namespaces/\(names[0].percentEncoded)/deployments/\(names[1].percentEncoded)"
-      )
-      let isSame: Bool =
-        again?["metadata"]?["resourceVersion"] == suspect["metadata"]?["resourceVersion"]
-      return isSame ? names.joined(separator: "/") : nil
+      let path: String = Workload(suspect, .deployment).path
+      let again: WorkloadView? = try await api.get(path).map(WorkloadView.init)
+      return again?.resourceVersion == suspect.resourceVersion ? suspect.qualifiedName : nil
     }.compactMap(\.self)
   }
 
@@ -75,15 +72,15 @@ struct ControlPlaneActivityReader: Sendable {
     let delayed: [[WaitingPod]] = try await Array(suspects.prefix(20)).concurrentMap(limit: 8) {
       name in
       async let node: JSONValue? = api.get("/api/v1/nodes/\(name.percentEncoded)")
-      let pods: [JSONValue] = try await pods(with: "spec.nodeName=\(name)")
-      let found: JSONValue = try await node ?? .null
+      let pods: [PodView] = try await pods(with: "spec.nodeName=\(name)")
+      let found = NodeView(try await node ?? .null)
       return pending.filter { $0.node == name && $0.isDelayed(by: found, with: pods, at: now) }
     }
     return pending.filter { $0.node == nil } + delayed.joined()
   }
 
   /// Lists the pods that match a field selector.
-  private func pods(with field: String) async throws -> [JSONValue] {
-    try await api.listCached("/api/v1/pods?fieldSelector=\(field.percentEncoded)")
+  private func pods(with field: String) async throws -> [PodView] {
+    try await api.listCached("/api/v1/pods?fieldSelector=\(field.percentEncoded)").map(PodView.init)
   }
 }

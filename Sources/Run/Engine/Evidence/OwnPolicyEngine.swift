@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 package import ClusterAPI
+import Manifests
 import Values
 
 /// The record that `verify` has seen a NetworkPolicy engine at work that the spec does not name.
@@ -17,7 +18,7 @@ package struct OwnPolicyEngine: Sendable {
 
   package func works() async throws -> Bool {
     let namespace: JSONValue? = try await api.get(Self.path)
-    return namespace?["metadata"]?["annotations"]?[Self.annotation]?.string == "true"
+    return namespace.map(ObjectView.init)?.annotation(Self.annotation) == "true"
   }
 
   package func record(works: Bool) async throws {

@@ -41,45 +41,34 @@ struct PodReader: Sendable {
       separator: ","
     )
     let path: String = "/api/v1/events?fieldSelector=\(fields.percentEncoded)"
-    let list: [JSONValue] = try await api.list(path, limit: 2000) { $0 }
-    func time(_ event: JSONValue, _ key: String) -> String { event[key]?.string ?? "" }
+    let list: [EventView] = try await api.list(path, limit: 2000, EventView.init)
     func ago(_ seconds: Int64) -> String {
       Timestamp.now().advanced(bySeconds: -seconds).description
     }
     let recent: String = ago(120)
     let settled: String = ago(20)
-    let events: [JSONValue] = list.sorted { time($0, "lastTimestamp") > time($1, "lastTimestamp") }
+    let events: [EventView] = list.sorted { $0.lastSeen > $1.lastSeen }
     var found: Warnings = Warnings()
-    for event in events where event["involvedObject"]?["kind"] == "Node" {
+    for event in events where event.subject.kind == "Node" {
       // Each kubelet start emits some one-time warnings.
-      guard time(event, "lastTimestamp") > recent,
-        event["count"]?.integer ?? 1 > 1 || event["reason"] == "SystemOOM"
-      else { continue }
-      let text: String = "\(event["reason"]?.string ?? ""): \(event["message"]?.string ?? "")"
-      found.nodes.append((event["involvedObject"]?["name"]?.string ?? "", cluster.redacting(text)))
+      guard event.lastSeen > recent, event.count > 1 || event.reason == "SystemOOM" else {
+        continue
+      }
+      let text: String = "\(event.reason): \(event.message)"
+      found.nodes.append((event.subject.name, cluster.redacting(text)))
     }
     // Select lasting problems by age, not by count: each failed sandbox creation has a different
     // message, and so a separate event.
-    let lasting: [JSONValue] = events.filter {
-      $0["involvedObject"]?["kind"] == "Pod" && time($0, "firstTimestamp") < settled
+    let lasting: [EventView] = events.filter { $0.subject.kind == "Pod" && $0.firstSeen < settled }
+    let kinds: [Bool: [EventView]] = Dictionary(grouping: lasting) {
+      StuckPod.sandboxReasons.contains($0.reason)
     }
-    let kinds: [Bool: [JSONValue]] = Dictionary(grouping: lasting) {
-      StuckPod.sandboxReasons.contains($0["reason"]?.string ?? "")
-    }
-    let chosen: [JSONValue] = [true, false].flatMap { isSandbox -> [JSONValue] in
-      var seen: Set<String?> = []
+    let chosen: [EventView] = [true, false].flatMap { isSandbox -> [EventView] in
       // A pod's longest message has the cause; others only name its state.
-      let all: [JSONValue] = kinds[isSandbox] ?? []
-      let byPod: [String?: [JSONValue]] = Dictionary(grouping: all) {
-        $0["involvedObject"]?["uid"]?.string
-      }
-      let pods: [String?] = all.map { $0["involvedObject"]?["uid"]?.string }.filter {
-        seen.insert($0).inserted
-      }
-      return pods.prefix(Self.podLimit).compactMap { pod in
-        byPod[pod]?.prefix(isSandbox ? 1 : 3).max {
-          $0["message"]?.string?.count ?? 0 < $1["message"]?.string?.count ?? 0
-        }
+      let all: [EventView] = kinds[isSandbox] ?? []
+      let byPod: [String: [EventView]] = Dictionary(grouping: all, by: \.subject.uid)
+      return all.map(\.subject.uid).distinct.prefix(Self.podLimit).compactMap { pod in
+        byPod[pod]?.prefix(isSandbox ? 1 : 3).max { $0.message.count < $1.message.count }
       }
     }
     found.pods = try await chosen.concurrentMap(limit: Self.podLimit) { try await stuckPod(of: $0) }
@@ -88,38 +77,36 @@ struct PodReader: Sendable {
   }
 
   /// Returns nil if the pod has progressed past the event.
-  private func stuckPod(of event: JSONValue) async throws -> (node: String, pod: StuckPod)? {
-    let target: JSONValue? = event["involvedObject"]
-    let reason: String = event["reason"]?.string ?? ""
-    guard let name = target?["name"]?.string, let namespace = target?["namespace"]?.string,
-      let pod = try await api.get(
-        "/api/v1/namespaces/\(namespace.percentEncoded)/pods/\(name.percentEncoded)"
-      ),
-      pod["metadata"]?["uid"] == target?["uid"], pod["spec"]?["runtimeClassName"] == nil,
-      pod["metadata"]?["deletionTimestamp"] == nil, let problem = PodProblem(pod),
-      let node = problem.node
+  private func stuckPod(of event: EventView) async throws -> (node: String, pod: StuckPod)? {
+    let target: ObjectReference = event.subject
+    let reason: String = event.reason
+    let path: String = Self.path(of: target.name, in: target.namespace)
+    guard !target.name.isEmpty, !target.namespace.isEmpty,
+      let pod = try await api.get(path).map(PodView.init),
+      pod.uid == target.uid, pod.runtimeClass == nil, !pod.isTerminating,
+      let problem = PodProblem(pod), let node = problem.node
     else { return nil }
     let isStuck: Bool =
       StuckPod.sandboxReasons.contains(reason)
-      ? problem.kind == .creating && pod["status"]?["podIP"] == nil
-      : pod["status"]?["phase"] == "Pending"
-    let message: String = cluster.redacting(event["message"]?.string ?? "")
+      ? problem.kind == .creating && pod.address == nil : pod.phase == .pending
+    let message: String = cluster.redacting(event.message)
     return isStuck ? (node, StuckPod(pod, reason: reason, message: message)) : nil
   }
 
   /// Returns the unready pods on `nodes` that belong to DaemonSets that nodes depend on.
   func systemPods(on nodes: Set<String>) async throws -> [(node: String, pod: SystemPod)] {
     let namespaces: Set<String> = presetNamespaces.union(["kube-system"])
-    let sets: [JSONValue] = try await api.list("/apis/apps/v1/daemonsets").filter { set in
-      let priority: JSONValue? = set["spec"]?["template"]?["spec"]?["priorityClassName"]
-      return set["status"]?["numberUnavailable"]?.integer ?? 0 > 0
-        && (namespaces.contains(Self.namespace(of: set)) || priority == "system-node-critical")
+    let all: [WorkloadView] = try await api.list("/apis/apps/v1/daemonsets", WorkloadView.init)
+    let sets: [WorkloadView] = all.filter { set in
+      let isCritical: Bool = set.template.priorityClass == "system-node-critical"
+      return set.count("numberUnavailable") > 0
+        && (namespaces.contains(set.namespace) || isCritical)
     }
     return try await sets.concurrentMap(limit: 8) { set -> [(node: String, pod: SystemPod)] in
-      let title: String = "\(Self.namespace(of: set))/\(set["metadata"]?["name"]?.string ?? "")"
+      let title: String = set.qualifiedName
       var found: [(node: String, pod: SystemPod)] = []
       for pod in try await unreadyPods(of: set) {
-        guard let node = pod["spec"]?["nodeName"]?.string, nodes.contains(node) else { continue }
+        guard let node = pod.node, nodes.contains(node) else { continue }
         let problem: PodProblem? = PodProblem(pod)
         let state: SystemPod.State =
           problem?.isLasting == true || Self.crashesAgain(pod)
@@ -137,15 +124,16 @@ struct PodReader: Sendable {
     guard cluster.manages(.addons) else { return [] }
     let ofPresets: Set<String> = presetNamespaces.subtracting(["kube-system"])
     let needed: [String] = cluster.presets.flatMap(\.releases).compactMap(\.workload?.name)
-    let all: [JSONValue] = try await (ofPresets.sorted() + ["kube-system"]).concurrentMap(limit: 8)
-    {
-      try await api.list("/apis/apps/v1/namespaces/\($0)/deployments")
+    let all: [WorkloadView] = try await (ofPresets.sorted() + ["kube-system"]).concurrentMap(
+      limit: 8
+    ) {
+      try await api.list("/apis/apps/v1/namespaces/\($0)/deployments", WorkloadView.init)
     }.flatMap(\.self)
     return try await all.concurrentMap(limit: 8) { object -> APIEvidence.Addon? in
       let plain: APIEvidence.Addon = APIEvidence.Addon(object)
       guard plain.ready < plain.wanted || needed.contains(plain.name) else { return nil }
       var (found, fails): (APIEvidence.Addon, Bool) = try await addon(object, withLog: false)
-      found.isOurs = object["metadata"]?["labels"]?[ApplySet.memberLabel]?.string == ApplySet.id
+      found.isOurs = object.label(ApplySet.memberLabel) == ApplySet.id
       return fails || needed.contains(plain.name) ? found : nil
     }.compactMap(\.self)
   }
@@ -154,19 +142,19 @@ struct PodReader: Sendable {
   ///
   /// Set `withLog` only for Kubewright's own add-ons. Other pods may log secrets that we cannot
   /// redact.
-  func addon(_ deployment: JSONValue, withLog: Bool) async throws -> (
+  func addon(_ deployment: WorkloadView, withLog: Bool) async throws -> (
     addon: APIEvidence.Addon, fails: Bool
   ) {
     var addon: APIEvidence.Addon = APIEvidence.Addon(deployment)
     guard addon.ready < addon.wanted else { return (addon, false) }
-    let pods: [JSONValue] = try await unreadyPods(of: deployment)
-    let failing: JSONValue? = pods.first {
+    let pods: [PodView] = try await unreadyPods(of: deployment)
+    let failing: PodView? = pods.first {
       PodProblem($0)?.isLasting == true || Self.crashesAgain($0)
     }
     let isRefused: Bool = addon.problem != nil
     guard let worst = failing ?? pods.first else { return (addon, isRefused) }
     addon.problem = try await failure(of: worst, withLog: withLog)
-    let made: String = worst["metadata"]?["creationTimestamp"]?.string ?? ""
+    let made: String = worst.created
     return (addon, failing != nil || made < Timestamp.now().advanced(bySeconds: -300).description)
   }
 
@@ -174,7 +162,7 @@ struct PodReader: Sendable {
   func cloudControllers() async throws -> [CloudController] {
     var found: [CloudController] = []
     for kind in ["deployment", "daemonset"] {
-      for workload in try await api.list("/apis/apps/v1/\(kind)s") {
+      for workload in try await api.list("/apis/apps/v1/\(kind)s", WorkloadView.init) {
         guard var controller = CloudController(workload, kind: kind) else { continue }
         if let pod = try await unreadyPods(of: workload).first {
           controller.problem = try await failure(of: pod, withLog: false)
@@ -192,40 +180,30 @@ struct PodReader: Sendable {
   }
 
   /// Returns the end of the log of a pod's first container; nil if the kubelet does not send it.
-  private func log(of pod: JSONValue) async throws -> String? {
-    let name: String = pod["metadata"]?["name"]?.string ?? ""
-    let container: String = pod["spec"]?["containers"]?[0]?["name"]?.string ?? ""
+  private func log(of pod: PodView) async throws -> String? {
+    let container: String = pod.containers.first?["name"]?.string ?? ""
     let path: String =
-      "/api/v1/namespaces/\(Self.namespace(of: pod).percentEncoded)/pods/\(name.percentEncoded)"
+      Self.path(of: pod.name, in: pod.namespace)
       + "/log?tailLines=500&container=\(container.percentEncoded)"
     return try await Response(within: limit / 2) { try await api.text(path) }.value
   }
 
-  private func pods(of workload: JSONValue) async throws -> [JSONValue] {
-    let labels: [String: String] =
-      (workload["spec"]?["selector"]?["matchLabels"]?.object ?? [:]).compactMapValues(\.string)
-    guard !labels.isEmpty else { return [] }
-    return try await api.pods(in: Self.namespace(of: workload), labels: labels)
+  private func pods(of workload: WorkloadView) async throws -> [PodView] {
+    guard !workload.podLabels.isEmpty else { return [] }
+    return try await api.pods(in: workload.namespace, labels: workload.podLabels)
   }
 
-  private func unreadyPods(of workload: JSONValue) async throws -> [JSONValue] {
-    try await pods(of: workload).filter { pod in
-      let conditions: [JSONValue] = pod["status"]?["conditions"]?.array ?? []
-      return pod["metadata"]?["deletionTimestamp"] == nil && pod["status"]?["phase"] != "Failed"
-        && pod["status"]?["phase"] != "Succeeded"
-        && !conditions.contains { $0["type"] == "Ready" && $0["status"] == "True" }
-    }
+  private func unreadyPods(of workload: WorkloadView) async throws -> [PodView] {
+    try await pods(of: workload).filter { !$0.isTerminating && !$0.isFinished && !$0.isReady }
   }
 
-  private func failure(of pod: JSONValue, withLog: Bool) async throws -> Failure {
+  private func failure(of pod: PodView, withLog: Bool) async throws -> Failure {
     guard let problem = PodProblem(pod) else {
-      let namespace: String = Self.namespace(of: pod)
-      let name: String = pod["metadata"]?["name"]?.string ?? ""
       return Failure(
         .step,
-        host: pod["spec"]?["nodeName"]?.string,
-        "\(namespace)/\(name) \(Self.crashesAgain(pod) ? "crashes" : "is not ready")",
-        remedy: "kubectl logs -n \(namespace) \(name) --all-containers"
+        host: pod.node,
+        "\(pod.qualifiedName) \(Self.crashesAgain(pod) ? "crashes" : "is not ready")",
+        remedy: "kubectl logs -n \(pod.namespace) \(pod.name) --all-containers"
       )
     }
     let log: [String] =
@@ -237,21 +215,17 @@ struct PodReader: Sendable {
   }
 
   /// Whether a container has exited with an error twice in a row, without being in back-off yet.
-  private static func crashesAgain(_ pod: JSONValue) -> Bool {
-    let recent: String = Timestamp.now().advanced(bySeconds: -600).description
-    let containers: [JSONValue] = ["initContainerStatuses", "containerStatuses"].flatMap {
-      pod["status"]?[$0]?.array ?? []
-    }
-    return containers.contains { container in
-      ["state", "lastState"].allSatisfy { key in
-        let end: JSONValue? = container[key]?["terminated"]
-        return end?["exitCode"]?.integer ?? 0 > 0 && end?["reason"] != "Unknown"
-          && end?["finishedAt"]?.string ?? "" > recent
+  private static func crashesAgain(_ pod: PodView) -> Bool {
+    let recent: Timestamp = Timestamp.now().advanced(bySeconds: -600)
+    return pod.allStatuses.contains { container in
+      [container.exit, container.previousExit].allSatisfy { exit in
+        guard let exit, let code = exit.code, let end = exit.end else { return false }
+        return code > 0 && exit.reason != "Unknown" && end > recent
       }
     }
   }
 
-  private static func namespace(of object: JSONValue) -> String {
-    object["metadata"]?["namespace"]?.string ?? ""
+  private static func path(of pod: String, in namespace: String) -> String {
+    "/api/v1/namespaces/\(namespace.percentEncoded)/pods/\(pod.percentEncoded)"
   }
 }

@@ -3,6 +3,7 @@
 import ClusterAPI
 import Facts
 import Findings
+import Manifests
 import Spec
 import Values
 
@@ -44,19 +45,18 @@ struct TrafficProber: Sendable {
       return Result(unchecked: ["pod traffic, because the pod network is not managed by Kubewright"]
       )
     }
-    let policies: [JSONValue] = try await api.skim("/apis/networking.k8s.io/v1/networkpolicies") {
-      $0
-    }
-    let guarded: Set<String?> = Set(policies.map { $0["metadata"]?["namespace"]?.string })
-    let ofSystem: [JSONValue] = policies.filter {
-      cluster.network.policy != .none && $0["metadata"]?["namespace"] == "kube-system"
+    let path: String = "/apis/networking.k8s.io/v1/networkpolicies"
+    let policies: [ObjectView] = try await api.skim(path, ObjectView.init)
+    let guarded: Set<String?> = Set(policies.map(\.namespace))
+    let ofSystem: [ObjectView] = policies.filter {
+      cluster.network.policy != .none && $0.namespace == "kube-system"
     }
     var result: Result = Result()
     let hasDNS: Bool =
       evidence.api.value?.addons.contains { $0.name == "coredns" && $0.ready > 0 } == true
-    let triesDNS: Bool = hasDNS && ofSystem.allSatisfy { $0["spec"]?["ingress"] == nil }
+    let triesDNS: Bool = hasDNS && ofSystem.allSatisfy { $0.spec["ingress"] == nil }
     if triesDNS {
-      result.policies = ofSystem.compactMap { $0["metadata"]?["name"]?.string }
+      result.policies = ofSystem.map(\.name)
     } else {
       let why: String = hasDNS ? "kube-system has a NetworkPolicy" : "Kubewright runs no DNS pod"
       result.unchecked.append("DNS, because \(why)")
@@ -204,7 +204,7 @@ struct TrafficProber: Sendable {
       )
     }
     guard network.proxyMode != .none else { return pods }
-    let dns: IPAddress? = try await service?["spec"]?["clusterIP"]?.string.flatMap(IPAddress.init)
+    let dns: IPAddress? = try await service.map(ServiceView.init)?.clusterIP.flatMap(IPAddress.init)
     let services: [(name: String, address: IPAddress?, port: Int, kinds: [Target.Kind])] = [
       ("kubernetes", network.apiServiceAddress, 443, [.tcp]), ("kube-dns", dns, 53, [.tcp, .dns]),
     ]

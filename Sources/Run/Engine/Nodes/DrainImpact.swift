@@ -112,9 +112,11 @@ extension ClusterClients {
     return try await withAnyAPI { api in
       // Finished pods are not evicted and use no capacity, and Jobs leave thousands of them.
       let unfinished: String = "status.phase!=Succeeded,status.phase!=Failed".percentEncoded
-      let pods = try await api.skim("/api/v1/pods?fieldSelector=\(unfinished)") { NodePod($0) }
+      let pods = try await api.skim("/api/v1/pods?fieldSelector=\(unfinished)") {
+        NodePod(PodView($0))
+      }
       let room = try await api.skim("/api/v1/nodes") { node in
-        (NodeStatus(node), NodeResources(NodeView(node).status["allocatable"]))
+        (NodeStatus(NodeView(node)), NodeResources(NodeView(node).status["allocatable"]))
       }
       var blocked: [String: String] = [:]
       let strict = try await api.namespacesWithoutSpareDisruptions()

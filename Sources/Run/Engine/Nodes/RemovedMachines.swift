@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Manifests
 import Spec
 import Values
 
@@ -47,11 +48,9 @@ extension KubernetesAPI {
     let selector: String = "fieldSelector=involvedObject.kind%3DNode%2Csource%3Dkubelet"
     let events: [(String, Timestamp)?] = try await skim(
       "/api/v1/namespaces/default/events?\(selector)"
-    ) { event -> (String, Timestamp)? in
-      guard let node = event["involvedObject"]?["name"]?.string,
-        let time = event["lastTimestamp"]?.string.flatMap(Timestamp.init(rfc3339:))
-      else { return nil }
-      return (node, time)
+    ) { json -> (String, Timestamp)? in
+      let event = EventView(json)
+      return Timestamp(rfc3339: event.lastSeen).map { (event.subject.name, $0) }
     }
     return Dictionary(events.compactMap { $0 }) { max($0, $1) }
   }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Values
 
 /// Removes pods from nodes that are no longer trusted, without relying on their kubelets.
@@ -60,10 +61,9 @@ package struct RevokedNodes: Sendable {
       var found: [String?] = []
       for kind in [Workload.Kind.deployment, .statefulSet] {
         found += try await api.skim(kind.path()) { object -> String? in
-          let tolerations: [JSONValue] =
-            object["spec"]?["template"]?["spec"]?["tolerations"]?.array ?? []
+          let tolerations: [JSONValue] = WorkloadView(object).template.tolerations
           let toleratesAll: Bool = tolerations.contains { $0["key"] == nil && $0["effect"] == nil }
-          return toleratesAll ? Workload(object, kind).name : nil
+          return toleratesAll ? Workload(WorkloadView(object), kind).name : nil
         }
       }
       return found.compactMap(\.self)

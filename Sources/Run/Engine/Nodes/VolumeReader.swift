@@ -29,8 +29,10 @@ struct VolumeReader: Sendable {
     let pods: [NodePod] = try await Set(volumes.map(\.namespace)).sorted()
       .concurrentMap(limit: 8) { namespace in
         try await clients.withAnyAPI { api in
-          try await api.skim("/api/v1/namespaces/\(namespace.percentEncoded)/pods") { NodePod($0) }
-            .filter { !$0.isFinished && !$0.claims.isEmpty }
+          try await api.skim("/api/v1/namespaces/\(namespace.percentEncoded)/pods") {
+            NodePod(PodView($0))
+          }
+          .filter { !$0.isFinished && !$0.claims.isEmpty }
         }
       }.flatMap(\.self)
     return volumes.map { found in

@@ -3,6 +3,7 @@
 import ClusterAPI
 import Components
 import Facts
+import Manifests
 import Planner
 import Spec
 import Values
@@ -92,9 +93,8 @@ struct ClusterReader {
         var running = RunningCluster()
         running.answeringServer = host.name
         running.nodes = try await api.nodes().map(RunningCluster.Node.init)
-        running.apiService = try await service?["spec"]?["clusterIP"]?.string.flatMap(
-          IPAddress.init
-        )
+        running.apiService = try await service.map(ServiceView.init)?.clusterIP
+          .flatMap(IPAddress.init)
         running.serviceNetworks = ServiceNetwork.networks(of: try await networks)
         running.apiServers = try await servers
         return running

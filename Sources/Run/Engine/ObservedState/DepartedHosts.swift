@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Facts
+import Manifests
 import Planner
 import Resources
 import Spec
@@ -99,9 +100,7 @@ struct DepartedHosts {
     let node: JSONValue? = try await clients.withAnyAPI {
       try await $0.get("/api/v1/nodes/\(host.name)")
     }
-    return (node?["status"]?["conditions"]?.array ?? []).contains {
-      $0["type"] == "Ready" && $0["status"] == "False"
-    }
+    return node.map(NodeView.init)?.condition("Ready")?.isFalse == true
   }
 }
 

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Facts
+import Manifests
 import Planner
 import Spec
 import Values
@@ -39,9 +40,7 @@ struct ReplacedMachineCheck {
 
   /// Whether the node is Ready, and its last report came from this machine.
   static func serves(_ facts: HostFacts, _ node: JSONValue) -> Bool {
-    let info: JSONValue? = node["status"]?["nodeInfo"]
-    let conditions: [JSONValue] = node["status"]?["conditions"]?.array ?? []
-    return info?["bootID"]?.string == facts.bootID && info?["machineID"]?.string == facts.machineID
-      && conditions.contains { $0["type"] == "Ready" && $0["status"] == "True" }
+    let node = NodeView(node)
+    return node.bootID == facts.bootID && node.machineID == facts.machineID && node.isReady
   }
 }

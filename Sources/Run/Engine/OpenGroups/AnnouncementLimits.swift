@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Manifests
 import Values
 
 /// Bounds what the holder of a group's token can write to etcd with the help of the service.
@@ -15,9 +16,7 @@ enum AnnouncementLimits {
 
   /// Whether a ConfigMap must keep its place in the quota for now.
   static func keepsPlace(_ object: JSONValue, at now: Timestamp) -> Bool {
-    guard isOversized(object), let text = object["metadata"]?["creationTimestamp"]?.string,
-      let created = Timestamp(rfc3339: text)
-    else { return false }
+    guard isOversized(object), let created = ObjectView(object).creationTime else { return false }
     return now.seconds - created.seconds < 600
   }
 }

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Manifests
 import Planner
 package import Spec
 import Values
@@ -51,11 +52,8 @@ package struct GroupWatch: Sendable {
   /// Watches only the changes of nodes, because a member that has left may keep its Node for days.
   private func seesDeparture(_ api: KubernetesAPI) async throws -> Bool {
     guard let version = try await api.version(ofList: "/api/v1/nodes") else { return false }
-    return try await api.watch("/api/v1/nodes?resourceVersion=\(version.percentEncoded)") { node in
-      guard let boot = node["metadata"]?["annotations"]?[MemberScripts.notice] else {
-        return false
-      }
-      return boot == node["status"]?["nodeInfo"]?["bootID"]
+    return try await api.watch("/api/v1/nodes?resourceVersion=\(version.percentEncoded)") {
+      MemberNode.hasGivenNotice(NodeView($0))
     }
   }
 

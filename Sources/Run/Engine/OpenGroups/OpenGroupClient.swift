@@ -3,6 +3,7 @@
 import ClusterAPI
 import Components
 import Findings
+import Manifests
 package import Planner
 package import Spec
 package import Values
@@ -40,7 +41,8 @@ package struct OpenGroupClient: Sendable {
     let collection: String = "/api/v1/namespaces/\(JoinAccess.namespace(of: group.name))/configmaps"
     return try await api.list("\(collection)?fieldSelector=metadata.name%21%3Dkube-root-ca.crt") {
       (item: JSONValue) -> AnnouncementObject in
-      let name: String = item["metadata"]?["name"]?.string ?? ""
+      let object = ObjectView(item)
+      let name: String = object.name
       let content: Result<JoinAnnouncement, Failure>
       do throws(Failure) {
         guard !AnnouncementLimits.isOversized(item) else {
@@ -54,8 +56,8 @@ package struct OpenGroupClient: Sendable {
         title: (try? content.get())?.title ?? Excerpt.quoted(name),
         content: content,
         path: "\(collection)/\(name.percentEncoded)",
-        created: item["metadata"]?["creationTimestamp"]?.string ?? "",
-        hasFinalizers: item["metadata"]?["finalizers"] != nil,
+        created: object.created,
+        hasFinalizers: !object.finalizers.isEmpty,
         keepsPlace: AnnouncementLimits.keepsPlace(item, at: .now())
       )
     }
@@ -75,7 +77,8 @@ package struct OpenGroupClient: Sendable {
 
   package func nodes() async throws -> [String: MemberNode] {
     let pairs: [(String, MemberNode)] = try await clients.withAnyAPI { api in
-      try await api.skim("/api/v1/nodes") { node -> (String, MemberNode) in
+      try await api.skim("/api/v1/nodes") { json -> (String, MemberNode) in
+        let node = NodeView(json)
         let status: NodeStatus = NodeStatus(node)
         let address: IPAddress? = status.internalIP.flatMap { IPAddress($0) }
         var found: MemberNode = MemberNode(node, address: address)

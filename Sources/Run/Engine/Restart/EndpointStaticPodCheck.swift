@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Spec
 import Values
 
@@ -17,8 +18,10 @@ package enum EndpointStaticPodCheck {
   ) async throws {
     guard let endpoint = clients.cluster.controlPlane.endpoint else { return }
     let found: [String?] = try await clients.withAnyAPI { api in
-      try await api.skim("/api/v1/pods") {
-        mayHoldEndpoint($0) && !absentNodes.contains(NodePod($0).node) ? NodePod($0).title : nil
+      try await api.skim("/api/v1/pods") { json -> String? in
+        let pod = PodView(json)
+        return mayHoldEndpoint(pod) && !absentNodes.contains(pod.node ?? "")
+          ? NodePod(pod).title : nil
       }
     }
     let pods: [String] = found.compactMap(\.self).filter { !tolerated.contains($0) }
@@ -37,10 +40,8 @@ package enum EndpointStaticPodCheck {
     )
   }
 
-  static func mayHoldEndpoint(_ pod: JSONValue) -> Bool {
-    guard NodePod(pod).isStatic, pod["spec"]?["hostNetwork"]?.bool == true else { return false }
-    return (pod["spec"]?["volumes"]?.array ?? []).contains {
-      $0["hostPath"]?["path"]?.string?.hasPrefix("/etc/kubernetes") == true
-    }
+  static func mayHoldEndpoint(_ pod: PodView) -> Bool {
+    pod.isStatic && pod.usesHostNetwork
+      && pod.hostPaths.contains { $0.hasPrefix("/etc/kubernetes") }
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Values
 
 /// Finds the running pods that a restart of all workloads has not replaced.
@@ -33,7 +34,7 @@ struct OldPods {
   func strandedSets() async throws -> Set<String> {
     let owners: [String?] = try await clients.withAnyAPI { api in
       try await api.skim("/api/v1/pods") { object -> String? in
-        let pod: NodePod = NodePod(object)
+        let pod: NodePod = NodePod(PodView(object))
         let isAbsent: Bool = absentNodes.contains(pod.node) || pod.isUnschedulable
         return isAbsent && pod.controller?.kind == "StatefulSet" ? pod.controller?.uid : nil
       }
@@ -48,8 +49,9 @@ struct OldPods {
   /// - Throws: `Failure` (`step`) if other old pods remain.
   func requireNone(before mark: String, stranded: Set<String>) async throws {
     let old: [(title: String, outcome: PodOutcome)] = try await clients.withAnyAPI { api in
-      try await api.skim("/api/v1/pods") { pod in
-        outcome(of: pod, mark, stranded).map { (title: NodePod(pod).title, outcome: $0) }
+      try await api.skim("/api/v1/pods") { json in
+        let pod = PodView(json)
+        return outcome(of: pod, mark, stranded).map { (title: NodePod(pod).title, outcome: $0) }
       }.compactMap(\.self)
     }
     let advice: [(PodOutcome, String)] = [
@@ -97,11 +99,10 @@ struct OldPods {
   }
 
   /// Returns nil for a pod that is new or not running.
-  private func outcome(of object: JSONValue, _ mark: String, _ stranded: Set<String>) -> PodOutcome?
-  {
+  private func outcome(of object: PodView, _ mark: String, _ stranded: Set<String>) -> PodOutcome? {
     let pod: NodePod = NodePod(object)
     guard pod.isRunning, !pod.isLeaving, !absentNodes.contains(pod.node), pod.created < mark,
-      object["metadata"]?["annotations"]?[RestartedWorkload.annotation]?.string != mark
+      object.annotation(RestartedWorkload.annotation) != mark
     else { return nil }
     let isTolerated: Bool = !tolerated.isDisjoint(with: [pod.workload, pod.title])
     if stranded.contains(pod.controller?.uid ?? "") {

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Values
 
 /// A Deployment, DaemonSet or StatefulSet, and the progress of its restart.
@@ -43,33 +44,28 @@ struct RestartedWorkload: Sendable {
   }
 
   /// Parses an item of a list response, which has no `kind` field.
-  init(_ object: JSONValue, _ kind: Workload.Kind) {
-    let metadata = object["metadata"]
-    let spec = object["spec"]
-    let template: JSONValue? = spec?["template"]
+  init(_ object: WorkloadView, _ kind: Workload.Kind) {
+    let template: PodView = object.template
     workload = Workload(object, kind)
     blocker = workload.hold?.rawValue
-    mark = metadata?["annotations"]?[Self.annotation]?.string
-    readyBefore = metadata?["annotations"]?[Self.readyAnnotation]?.string.flatMap { Int($0) }
-    podMark = template?["metadata"]?["annotations"]?[Self.annotation]?.string
-    losesPods = kind != .deployment || Self.mayBeUnavailable(in: spec)
-    usesHostNetwork = template?["spec"]?["hostNetwork"]?.bool == true
+    mark = object.annotation(Self.annotation)
+    readyBefore = object.annotation(Self.readyAnnotation).flatMap { Int($0) }
+    podMark = template.annotation(Self.annotation)
+    losesPods = kind != .deployment || Self.mayBeUnavailable(in: object)
+    usesHostNetwork = template.usesHostNetwork
     installsNetwork =
-      kind == .daemonSet
-      && (template?["spec"]?["volumes"]?.array ?? []).contains {
-        ($0["hostPath"]?["path"]?.string ?? "").split(separator: "/").contains("cni")
-      }
+      kind == .daemonSet && template.hostPaths.contains { $0.split(separator: "/").contains("cni") }
   }
 
   /// Returns whether a Deployment's strategy may stop a pod before its replacement is ready.
   ///
   /// Source: ResolveFenceposts in pkg/controller/deployment/util of Kubernetes.
-  private static func mayBeUnavailable(in deployment: JSONValue?) -> Bool {
-    guard let limits = deployment?["strategy"]?["rollingUpdate"] else { return true }
+  private static func mayBeUnavailable(in deployment: WorkloadView) -> Bool {
+    guard let limits = deployment.spec["strategy"]?["rollingUpdate"] else { return true }
     func hundredths(_ key: String) -> Int {
       let percent: Int? = limits[key]?.string.flatMap { Int($0.dropLast()) }
-      let replicas: Int = min(deployment?["replicas"]?.integer ?? 1, 1_000_000)
-      return percent.map { min(max($0, 0), 100) * max(replicas, 0) }
+      let replicas: Int = min(deployment.replicas, 1_000_000)
+      return percent.map { min(max($0, 0), 100) * replicas }
         ?? min(max(limits[key]?.integer ?? 0, 0), 1) * 100
     }
     return hundredths("maxUnavailable") >= 100 || hundredths("maxSurge") == 0
@@ -96,5 +92,13 @@ struct RestartedWorkload: Sendable {
       }
       return rounds
     }
+  }
+
+  /// Returns nil unless this DaemonSet controls the pod, and its node is not one of `absentNodes`.
+  func member(_ pod: PodView, without absentNodes: Set<String>) -> (pod: NodePod, isNew: Bool)? {
+    guard pod.controller?.uid == workload.uid, !absentNodes.contains(pod.destination ?? "") else {
+      return nil
+    }
+    return (NodePod(pod), pod.annotation(Self.annotation) == podMark)
   }
 }

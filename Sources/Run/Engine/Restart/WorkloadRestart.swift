@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import PKI
 import Planner
 import Spec
@@ -248,7 +249,7 @@ package struct WorkloadRestart: Sendable {
 
   private func refusal(toStop workload: RestartedWorkload) async throws -> String? {
     try await clients.withAnyAPI { api -> String? in
-      let pods: [JSONValue] = try await api.pods(in: workload.namespace, labels: workload.podLabels)
+      let pods: [PodView] = try await api.pods(in: workload.namespace, labels: workload.podLabels)
       guard let pod = pods.map(NodePod.init).first(where: { $0.isReady && !$0.isLeaving }) else {
         return nil
       }
@@ -301,22 +302,8 @@ package struct WorkloadRestart: Sendable {
     guard !absentNodes.isEmpty, workload.kind == .daemonSet else { return false }
     return try await clients.withAnyAPI { api in
       let path: String = "/api/v1/namespaces/\(workload.namespace)/pods"
-      let pods = try await api.list(path) { pod -> (pod: NodePod, isNew: Bool)? in
-        let metadata: JSONValue? = pod["metadata"]
-        // An unscheduled DaemonSet pod has no `nodeName`; only its node affinity names the node.
-        let affinity: JSONValue? = pod["spec"]?["affinity"]?["nodeAffinity"]
-        let term: JSONValue? = affinity?["requiredDuringSchedulingIgnoredDuringExecution"]?[
-          "nodeSelectorTerms"
-        ]?[0]
-        guard metadata?["ownerReferences"]?[0]?["uid"]?.string == workload.uid,
-          !absentNodes.contains(term?["matchFields"]?[0]?["values"]?[0]?.string ?? "")
-        else { return nil }
-        return (
-          NodePod(pod),
-          metadata?["annotations"]?[RestartedWorkload.annotation]?.string == workload.podMark
-        )
-      }.compactMap(\.self).filter { !absentNodes.contains($0.pod.node) }
-      return try await stalled.advance(pods, api)
+      let pods = try await api.list(path) { workload.member(PodView($0), without: absentNodes) }
+      return try await stalled.advance(pods.compactMap(\.self), api)
     }
   }
 
@@ -324,7 +311,7 @@ package struct WorkloadRestart: Sendable {
     var found: [RestartedWorkload] = []
     for kind in Workload.Kind.rolling {
       found += try await clients.withAnyAPI {
-        try await $0.list(kind.path()) { RestartedWorkload($0, kind) }
+        try await $0.list(kind.path()) { RestartedWorkload(WorkloadView($0), kind) }
       }
     }
     let pinned: [String] = try await clients.podsNeedingCordonedNodes().map(\.workload)
@@ -339,7 +326,7 @@ package struct WorkloadRestart: Sendable {
     guard !workloads.isEmpty else { return [] }
     return try await clients.withAnyAPI { api in
       try await workloads.concurrentMap(limit: KubernetesAPI.requestLimit) { workload in
-        try await api.get(workload.path).map { RestartedWorkload($0, workload.kind) }
+        try await api.get(workload.path).map { RestartedWorkload(WorkloadView($0), workload.kind) }
       }.compactMap(\.self)
     }
   }

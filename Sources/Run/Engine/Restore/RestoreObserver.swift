@@ -3,6 +3,7 @@
 import ClusterAPI
 import Components
 import Facts
+import Manifests
 package import Planner
 import Resources
 import Spec
@@ -135,7 +136,7 @@ package struct RestoreObserver: Sendable {
         var names: [String] = []
         for kind in ["namespace", "persistentvolume"] {
           names += try await api.list("/api/v1/\(kind)s") {
-            "\(kind)/\($0["metadata"]?["name"]?.string ?? "")"
+            "\(kind)/\(ObjectView($0).name)"
           }
         }
         return Set(names)

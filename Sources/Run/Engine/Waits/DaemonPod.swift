@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Values
 
 /// The pod of a DaemonSet on one node.
@@ -15,14 +16,12 @@ struct DaemonPod: Sendable {
   let works: Bool
 
   /// Returns nil for a pod that does not belong to a DaemonSet.
-  init?(_ object: JSONValue) {
+  init?(_ object: PodView) {
     let pod: NodePod = NodePod(object)
     guard pod.controller?.kind == "DaemonSet" else { return nil }
     owner = pod.workload
     works = pod.works(at: .now())
-    let starts: [String] = (object["status"]?["containerStatuses"]?.array ?? []).map {
-      $0["state"]?["running"]?["startedAt"]?.string ?? ""
-    }
+    let starts: [String] = object.containerStatuses.map { $0.isRunning ? $0.started ?? "" : "" }
     start = Digest(of: ([pod.uid] + starts).joined(separator: " ")).short
     problem =
       pod.isReady && !pod.isLeaving
@@ -34,7 +33,7 @@ extension KubernetesAPI {
   /// Returns the DaemonSet pods on a node by owner, preferring a ready pod if an owner has two.
   func daemonPods(on node: String) async throws -> [String: DaemonPod] {
     let path: String = "/api/v1/pods?fieldSelector=spec.nodeName%3D\(node.percentEncoded)"
-    let pods: [DaemonPod] = try await list(path, DaemonPod.init).compactMap(\.self)
+    let pods: [DaemonPod] = try await list(path) { DaemonPod(PodView($0)) }.compactMap(\.self)
     return Dictionary(pods.map { ($0.owner, $0) }) { $0.problem == nil ? $0 : $1 }
   }
 
@@ -46,6 +45,6 @@ extension KubernetesAPI {
   }
 
   func bootID(of node: String) async throws -> String? {
-    try await get("/api/v1/nodes/\(node.percentEncoded)")?["status"]?["nodeInfo"]?["bootID"]?.string
+    try await get("/api/v1/nodes/\(node.percentEncoded)").map(NodeView.init)?.bootID
   }
 }

@@ -2,6 +2,7 @@
 
 import Catalog
 import ClusterAPI
+import Manifests
 import Spec
 import Values
 
@@ -46,13 +47,13 @@ struct PodStartCheck {
             return
           }
         }
-        let found: JSONValue? = try await api.get(path)
+        let found: PodView? = try await api.get(path).map(PodView.init)
         isCreated = found != nil
-        if found?["status"]?["reason"] == "OutOfpods" {
+        if found?.status["reason"] == "OutOfpods" {
           refusal = "the node has reached its limit of pods"
         } else if !Self.hasStarted(found) {
           problem =
-            found.flatMap(PodProblem.init)?.description ?? found?["status"]?["message"]?.string
+            found.flatMap(PodProblem.init)?.description ?? found?.message
             ?? "\(name) has not started"
         }
       }
@@ -78,10 +79,9 @@ struct PodStartCheck {
   }
 
   /// Whether the pod runs; if the node has another pause image, its sandbox and address are enough.
-  private static func hasStarted(_ pod: JSONValue?) -> Bool {
-    let status: JSONValue? = pod?["status"]
-    let reason: JSONValue? = status?["containerStatuses"]?[0]?["state"]?["waiting"]?["reason"]
-    return status?["phase"] == "Running" || reason == "ErrImageNeverPull" && status?["podIP"] != nil
+  private static func hasStarted(_ pod: PodView?) -> Bool {
+    let reason: String? = pod?.containerStatuses.first?.wait?.reason
+    return pod?.phase == .running || reason == "ErrImageNeverPull" && pod?.address != nil
   }
 
   /// Returns a pod that needs no registry, and that the Pod Security level `restricted` admits.

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Values
 
 /// The number of ready pods of each workload before a run or a drain.
@@ -133,8 +134,12 @@ package struct ReadyPodCounts: Sendable, Equatable, Codable {
       return try await clients.withAnyAPI { api in
         try await namespaces.concurrentMap(limit: KubernetesAPI.requestLimit) {
           name -> [Workload] in
-          try await api.skim(Workload.Kind.replicaSet.path(in: name)) { Workload($0, .replicaSet) }
-            + api.skim(Workload.Kind.statefulSet.path(in: name)) { Workload($0, .statefulSet) }
+          try await api.skim(Workload.Kind.replicaSet.path(in: name)) {
+            Workload(WorkloadView($0), .replicaSet)
+          }
+            + api.skim(Workload.Kind.statefulSet.path(in: name)) {
+              Workload(WorkloadView($0), .statefulSet)
+            }
         }.flatMap(\.self)
       }
     } catch let failure as Failure where failure.kind.isAccessDenied && clients.eks != nil {
@@ -161,7 +166,7 @@ extension ClusterClients {
     let places: [String] = namespaces?.map { "namespaces/\($0.percentEncoded)/" } ?? [""]
     return try await withAnyAPI { api in
       try await places.concurrentMap(limit: KubernetesAPI.requestLimit) { place in
-        try await api.skim("/api/v1/\(place)\(query)") { NodePod($0) }
+        try await api.skim("/api/v1/\(place)\(query)") { NodePod(PodView($0)) }
       }.flatMap(\.self)
     }
   }

@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Essentials
+import Manifests
 import Platform
 import Spec
 import Values
@@ -52,7 +53,9 @@ struct RolloutChecks: Sendable {
   }
 
   static func problem(of object: JSONValue?) -> String? {
-    guard let workload = object.flatMap({ Workload($0) }) else { return "it does not exist" }
+    guard let workload = object.flatMap({ Workload(WorkloadView($0)) }) else {
+      return "it does not exist"
+    }
     return workload.missing
   }
 

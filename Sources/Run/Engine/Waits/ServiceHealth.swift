@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Planner
 import Spec
 import Values
@@ -44,10 +45,9 @@ struct ServiceHealth {
   /// Returns TCP ports that all nodes serve.
   private func nodePorts() async throws -> [Int] {
     let services = try await health.healthCheck.clients.withAnyAPI {
-      try await $0.list("/api/v1/services")
+      try await $0.list("/api/v1/services", ServiceView.init)
     }
-    let shared = services.filter { $0["spec"]?["externalTrafficPolicy"]?.string != "Local" }
-    let ports: [JSONValue] = shared.flatMap { $0["spec"]?["ports"]?.array ?? [] }
+    let ports: [JSONValue] = services.filter { !$0.isLocal }.flatMap(\.ports)
     let numbers = ports.filter { $0["protocol"]?.string == "TCP" }
       .compactMap { $0["nodePort"]?.integer }
     return Array(numbers.prefix(Self.portLimit))

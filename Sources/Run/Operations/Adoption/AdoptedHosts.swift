@@ -4,6 +4,7 @@ import ClusterAPI
 import Conversion
 import Engine
 import Facts
+import Manifests
 import Spec
 import Values
 
@@ -57,14 +58,13 @@ struct AdoptedHosts {
     _ network: NetworkSpec
   ) -> HostSpec? {
     func addresses(_ node: JSONValue) -> [IPAddress] {
-      NodeStatus.addresses(of: node).compactMap { IPAddress($0) }
+      NodeView(node).clusterAddresses.compactMap { IPAddress($0) }
     }
     let found = nodes.first { node in
       addresses(node).first.map(host.facts.addresses.contains) == true
     }
-    guard let found, let name = found["metadata"]?["name"]?.string,
-      let first = addresses(found).first
-    else { return nil }
+    guard let found, let first = addresses(found).first else { return nil }
+    let name: String = NodeView(found).name
     var roles: Set<Role> = [.worker]
     if host.flags(of: "kube-apiserver") != nil { roles.insert(.controlPlane) }
     if host.flags(of: "etcd") != nil { roles.insert(.etcd) }
@@ -128,7 +128,7 @@ struct AdoptedHosts {
 
   /// The node's container runtime, which the adoption keeps.
   private static func runtime(_ node: JSONValue) -> RuntimeSpec {
-    let found = node["status"]?["nodeInfo"]?["containerRuntimeVersion"]?.string ?? ""
+    let found = NodeView(node).runtime
     if found.hasPrefix("cri-o:") {
       return RuntimeSpec(engine: .crio, crio: CRIOSpec(source: .host))
     }

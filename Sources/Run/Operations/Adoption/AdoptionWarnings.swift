@@ -114,7 +114,7 @@ struct AdoptionWarnings {
   /// The host paths that a pod mounts.
   private static func mounts(_ manifest: Sensitive?) -> [String] {
     let pod = manifest.flatMap { ManifestReader.document($0.revealText()) }
-    return (pod?["spec"]?["volumes"]?.array ?? []).compactMap { $0["hostPath"]?["path"]?.string }
+    return pod.map(PodView.init)?.hostPaths ?? []
   }
 
   /// Whether a path has kubeadm certificates that will expire, because `up` does not renew them

@@ -107,8 +107,10 @@ package struct ExistingCluster: Sendable {
   }
 
   var nodeNames: [String] {
-    (answer("nodes")?["items"]?.array ?? []).compactMap { $0["metadata"]?["name"]?.string }
+    nodeObjects.map(\.name)
   }
+
+  var nodeObjects: [NodeView] { (answer("nodes")?["items"]?.array ?? []).map(NodeView.init) }
 
   func answer(_ name: String) -> JSONValue? {
     first.files[name].flatMap { JSONValue.parse($0.reveal()) }

@@ -2,6 +2,7 @@
 
 import Conversion
 import Facts
+import Manifests
 import Spec
 import Values
 
@@ -42,10 +43,7 @@ struct ExistingNetwork {
   private func usedPart(of pool: CIDR) -> CIDR {
     let others: [IPAddress] =
       (PerFamily<CIDR>(text: serviceNetworks)?.all.map(\.base) ?? [])
-      + (cluster.answer("nodes")?["items"]?.array ?? []).flatMap {
-        $0["status"]?["addresses"]?.array ?? []
-      }
-      .compactMap { $0["address"]?.string.flatMap(IPAddress.init) }
+      + cluster.nodeObjects.flatMap(\.addresses).compactMap { IPAddress($0.address) }
     let used: [CIDR] = (cluster.answer("cilium-nodes")?["items"]?.array ?? [])
       .flatMap { $0["spec"]?["ipam"]?["podCIDRs"]?.array ?? [] }
       .compactMap { $0.string.flatMap(CIDR.init) }.filter { pool.contains($0.base) }
@@ -91,9 +89,9 @@ struct ExistingNetwork {
   /// The prefix length of the nodes' subnets in a pod network.
   private func nodePrefix(_ network: CIDR) -> Int {
     let subnets =
-      (cluster.answer("nodes")?["items"]?.array ?? []).flatMap { node in
-        [node["spec"]?["podCIDR"]].compactMap(\.self) + (node["spec"]?["podCIDRs"]?.array ?? [])
-      }.compactMap { $0.string.flatMap(CIDR.init) }.filter { network.contains($0.base) }
+      cluster.nodeObjects.flatMap(\.podCIDRs).compactMap { CIDR($0) }.filter {
+        network.contains($0.base)
+      }
       + cluster.hosts.compactMap { subnet(of: $0, in: network) }
     let usual = network.family == .ipv6 ? NetworkSpec.ipv6 : NetworkSpec()
     return subnets.first?.prefix ?? usual.nodePrefix

@@ -2,6 +2,7 @@
 
 import Conversion
 import Facts
+import Manifests
 import Spec
 import Values
 
@@ -97,11 +98,10 @@ struct NetworkBlockers {
         cluster.answer("kubernetes-services-endpoint")?["data"]?[key]
       )
     ]
-    for set in cluster.answer("daemonsets")?["items"]?.array ?? [] {
-      let variables: [JSONValue] = (set["spec"]?["template"]?["spec"]?["containers"]?.array ?? [])
-        .flatMap { $0["env"]?.array ?? [] }
+    for set in (cluster.answer("daemonsets")?["items"]?.array ?? []).map(WorkloadView.init) {
+      let variables: [JSONValue] = set.template.containers.flatMap { $0["env"]?.array ?? [] }
       let value: JSONValue? = variables.first { $0["name"] == .string(key) }?["value"]
-      users.append(("daemonset/\(set["metadata"]?["name"]?.string ?? "")", value))
+      users.append(("daemonset/\(set.name)", value))
     }
     let names: [String] = users.filter { $0.1 == "localhost" || $0.1 == "127.0.0.1" }.map(\.0)
     guard !spec.balancesLocally, !names.isEmpty,

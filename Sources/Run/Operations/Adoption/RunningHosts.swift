@@ -4,6 +4,7 @@ import Catalog
 import Components
 import Conversion
 import Facts
+import Manifests
 import Spec
 import Values
 
@@ -12,9 +13,7 @@ struct RunningHosts {
   let cluster: ExistingCluster
 
   func all(in spec: ClusterSpec) -> [RunningHost] {
-    let nodes: [String?: JSONValue] = Dictionary(
-      (cluster.answer("nodes")?["items"]?.array ?? []).map { ($0["metadata"]?["name"]?.string, $0) }
-    ) { $1 }
+    let nodes: [String: NodeView] = Dictionary(cluster.nodeObjects.map { ($0.name, $0) }) { $1 }
     let shared: JSONValue? = cluster.configMap("kube-proxy", "config.conf")
     return zip(cluster.hosts, spec.hosts).map { host, own in
       var running: RunningHost = RunningHost()
@@ -43,7 +42,7 @@ struct RunningHosts {
       // `up` always writes these labels, so copy their current values even if a controller set
       // them.
       for key in ClusterObjects.labels(of: own, in: spec).keys {
-        running.labels[key] = node["metadata"]?["labels"]?[key]?.string
+        running.labels[key] = node.label(key)
       }
       return running
     }
@@ -51,33 +50,27 @@ struct RunningHosts {
 
   /// Returns the labels that people or installers have set; controllers keep setting their own
   /// labels.
-  private static func labels(of node: JSONValue) -> [String: String] {
+  private static func labels(of node: NodeView) -> [String: String] {
     let people: [String] = [
       "kubectl", "kubeadm", "kubelet", "OpenAPI-Generator", "Terraform", "HashiCorp", "k9s",
     ]
-    let ofControllers: [String] = (node["metadata"]?["managedFields"]?.array ?? []).filter {
-      entry in
+    let ofControllers: [String] = node.managedFields.filter { entry in
       !people.contains { entry["manager"]?.string?.hasPrefix($0) == true }
     }.flatMap { $0["fieldsV1"]?["f:metadata"]?["f:labels"]?.object.keys.sorted() ?? [] }
     let automatic: [String] = ["hostname", "os", "arch"].map { "kubernetes.io/\($0)" }
-    return (node["metadata"]?["labels"]?.object ?? [:]).compactMapValues(\.string).filter {
+    return node.labels.filter {
       !ofControllers.contains("f:\($0.key)") && !automatic.contains($0.key)
         && !$0.key.hasPrefix("beta.kubernetes.io/")
     }
   }
 
   /// Returns the node's taints, except those that only reflect a temporary state.
-  private static func taints(of node: JSONValue) -> [String] {
+  private static func taints(of node: NodeView) -> [String] {
     let passing: [String] = [
       "node.kubernetes.io/", "node.cloudprovider.kubernetes.io/", "node.cilium.io/",
       "ToBeDeletedBy", "DeletionCandidateOf",
     ]
-    return (node["spec"]?["taints"]?.array ?? []).compactMap { taint -> String? in
-      guard let key = taint["key"]?.string, !passing.contains(where: key.hasPrefix) else {
-        return nil
-      }
-      let value: String = taint["value"]?.string.map { $0.isEmpty ? "" : "=\($0)" } ?? ""
-      return "\(key)\(value):\(taint["effect"]?.string ?? "")"
-    }
+    return node.taints.filter { !passing.contains(where: $0.key.hasPrefix) }
+      .map { "\($0.key)\($0.value.isEmpty ? "" : "=")\($0.value):\($0.effect)" }
   }
 }

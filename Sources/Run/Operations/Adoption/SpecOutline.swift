@@ -5,6 +5,7 @@ import Components
 import Conversion
 import Engine
 import Facts
+import Manifests
 import PKI
 import Spec
 import Values
@@ -126,11 +127,9 @@ struct SpecOutline {
   /// Whether the cluster's DNS address differs from the address that Kubewright would assign.
   private func hasOtherDNS(than network: NetworkSpec) -> Bool {
     let address: String = network.dnsServiceAddress.description
-    let servers: [JSONValue] = (cluster.answer("services")?["items"]?.array ?? []).filter {
-      service in
-      (service["spec"]?["ports"]?.array ?? []).contains { $0["port"] == 53 }
-    }
-    return !servers.contains { $0["spec"]?["clusterIP"]?.string == address }
+    let servers: [ServiceView] = (cluster.answer("services")?["items"]?.array ?? [])
+      .map(ServiceView.init).filter { $0.ports.contains { $0["port"] == 53 } }
+    return !servers.contains { $0.clusterIP == address }
       && (!servers.isEmpty
         || cluster.hosts.contains {
           ($0.kubelet("cluster-dns", or: "clusterDNS") ?? address) != address

@@ -3,6 +3,7 @@
 import ClusterAPI
 import Engine
 import Essentials
+import Manifests
 import PKI
 import Spec
 import Values
@@ -17,7 +18,7 @@ struct SecretsRewrite: Sendable {
     let clients = try await session.stateReader.recordedControlPlane().clients
     let secrets = try await clients.withAnyAPI { api in
       let secrets = try await api.listMetadata("/api/v1/secrets") { secret in
-        (secret["metadata"]?["namespace"]?.string ?? "", secret["metadata"]?["name"]?.string ?? "")
+        (ObjectView(secret).namespace, ObjectView(secret).name)
       }
       for (namespace, name) in secrets {
         try await rewrite("/api/v1/namespaces/\(namespace)/secrets/\(name)", api)

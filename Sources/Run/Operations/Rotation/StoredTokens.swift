@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Engine
+import Manifests
 import PKI
 import Transport
 import Values
@@ -96,14 +97,12 @@ private struct StoredToken: Sendable {
 
   /// Returns nil for other secrets.
   init?(_ secret: JSONValue, mark: String) {
-    guard secret["type"]?.string == "kubernetes.io/service-account-token",
-      let namespace = secret["metadata"]?["namespace"]?.string,
-      let name = secret["metadata"]?["name"]?.string
-    else { return nil }
-    title = "\(namespace)/\(name)"
-    path = "/api/v1/namespaces/\(namespace)/secrets/\(name)"
+    guard secret["type"]?.string == "kubernetes.io/service-account-token" else { return nil }
+    let object = ObjectView(secret)
+    title = object.qualifiedName
+    path = "/api/v1/namespaces/\(object.namespace)/secrets/\(object.name)"
     isImmutable = secret["immutable"]?.bool == true
     hasToken = secret["data"]?["token"]?.string != nil
-    key = secret["metadata"]?["annotations"]?[mark]?.string
+    key = object.annotation(mark)
   }
 }

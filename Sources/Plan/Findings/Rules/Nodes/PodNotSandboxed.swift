@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
+import Manifests
 import Spec
 import Values
 
@@ -9,24 +10,20 @@ enum PodNotSandboxed: Rule {
   static let name: String = "pod-not-sandboxed"
 
   static func findings(in evidence: Evidence) -> [Finding] {
-    let running: [JSONValue] = (evidence.api.value?.untrustedPods ?? []).filter {
-      $0["status"]?["phase"] != "Succeeded" && $0["status"]?["phase"] != "Failed"
-    }
+    let running: [PodView] = (evidence.api.value?.untrustedPods ?? []).filter { !$0.isFinished }
     return evidence.hosts.compactMap { host -> Finding? in
-      let exposed: [JSONValue] = running.filter {
-        $0["spec"]?["nodeName"]?.string == host.nodeName
+      let exposed: [PodView] = running.filter {
+        $0.node == host.nodeName
           && !UntrustedPods.isSandboxed($0, on: host.spec, in: evidence.cluster)
       }
       return exposed.isEmpty ? nil : finding(exposed, on: host, in: evidence.cluster)
     }
   }
 
-  private static func finding(_ pods: [JSONValue], on host: HostEvidence, in cluster: ClusterSpec)
+  private static func finding(_ pods: [PodView], on host: HostEvidence, in cluster: ClusterSpec)
     -> Finding
   {
-    let titles: [String] = pods.map { pod in
-      ["namespace", "name"].map { pod["metadata"]?[$0]?.string ?? "" }.joined(separator: "/")
-    }
+    let titles: [String] = pods.map(\.qualifiedName)
     let sandboxes: String = UntrustedPods.sandboxes(in: cluster).joined(separator: " or ")
     return Finding(
       .broken,

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 package import Values
 
 /// The deletion of an API object, which the API server has accepted.
@@ -88,7 +89,7 @@ package struct Deletion: Sendable {
 
   /// Returns why the object is still there; one that is not being deleted is a successor.
   private func obstacle() async throws -> Failure? {
-    guard let object = try await api.get(path), object["metadata"]?["deletionTimestamp"] != nil
+    guard let object = try await api.get(path), ObjectView(object).isTerminating
     else { return nil }
     // A namespace has its finalizers in its spec.
     let finalizers: [String] = ["metadata", "spec"]

@@ -87,22 +87,17 @@ struct HookRun: Sendable {
   }
 
   /// Returns the pods of a Job, oldest first, or the Pod itself.
-  private func pods(of live: JSONValue) async throws -> [JSONValue] {
-    guard live["kind"] == "Job" else { return [live] }
-    let labels = live["spec"]?["selector"]?["matchLabels"]?.object ?? [:]
-    let namespace = live["metadata"]?["namespace"]?.string ?? "default"
-    func creation(_ pod: JSONValue) -> String {
-      pod["metadata"]?["creationTimestamp"]?.string ?? ""
-    }
-    return try await api.pods(in: namespace, labels: labels.compactMapValues(\.string))
-      .sorted { creation($0) < creation($1) }
+  private func pods(of live: JSONValue) async throws -> [PodView] {
+    guard live["kind"] == "Job" else { return [PodView(live)] }
+    let namespace: String = APIObject(live, reason: "").namespace ?? "default"
+    return try await api.pods(in: namespace, labels: WorkloadView(live).podLabels)
+      .sorted { $0.created < $1.created }
   }
 
-  private func log(of pod: JSONValue?) async -> [String] {
-    guard let name = pod?["metadata"]?["name"]?.string,
-      let namespace = pod?["metadata"]?["namespace"]?.string
-    else { return [] }
-    let log = try? await api.text("/api/v1/namespaces/\(namespace)/pods/\(name)/log?tailLines=8")
+  private func log(of pod: PodView?) async -> [String] {
+    guard let pod else { return [] }
+    let path: String = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
+    let log = try? await api.text("\(path)/log?tailLines=8")
     return (log ?? "").split(separator: "\n").map { "  " + TerminalText.escape(String($0)) }
   }
 }

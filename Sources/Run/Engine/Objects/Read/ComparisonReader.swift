@@ -200,7 +200,7 @@ struct ComparisonReader: Sendable {
     }
     let selector = "labelSelector=owner%3Dhelm%2Cname%3D\(names.2)"
     let times = try await api.listMetadata("/api/v1/namespaces/\(names.1)/secrets?\(selector)") {
-      $0["metadata"]?["creationTimestamp"]?.string ?? ""
+      ObjectView($0).created
     }
     return times.max()
   }

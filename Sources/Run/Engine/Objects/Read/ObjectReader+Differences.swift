@@ -2,6 +2,7 @@
 
 import ClusterAPI
 import Components
+import Manifests
 import Objects
 import Planner
 import Releases
@@ -75,7 +76,7 @@ extension KubernetesAPI {
     }
     let nodes = try await skim("/api/v1/nodes") { $0 }
     return Dictionary(
-      nodes.compactMap { node in node["metadata"]?["name"]?.string.map { ($0, node) } },
+      nodes.map { (NodeView($0).name, $0) },
       uniquingKeysWith: { first, _ in first }
     )
   }

@@ -179,7 +179,7 @@ package struct ObjectReader: Sendable {
       return object.release == preset.spec.release
     }
     return bringsNetwork && object.kind == "DaemonSet"
-      && object.content["spec"]?["template"]?["spec"]?["hostNetwork"] == true
+      && WorkloadView(object.content).template.usesHostNetwork
   }
 
   /// Warns about rejected pods that no step waits for, such as pods that a chart's operator starts.

@@ -54,6 +54,6 @@ struct StoredDataReader {
     let all = try await api.list("/api/v1/\(place)\(list.kind.lowercased())s\(query)") {
       APIObject(item: $0.merging(["data": .null]), apiVersion: "v1", kind: list.kind)
     }
-    return all.filter { $0.content["metadata"]?["deletionTimestamp"] == nil }
+    return all.filter { !$0.view.isTerminating }
   }
 }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import ClusterAPI
+import Manifests
 import Values
 
 /// The problems of pods during one wait, and whether more waiting can help.
@@ -30,7 +31,7 @@ struct PodHistory {
   private(set) var progress = 0
 
   /// Records one poll; `counts` holds progress counters, such as the updated replicas.
-  mutating func note(_ pods: [JSONValue], counts: [String: Int] = [:], at now: Duration) {
+  mutating func note(_ pods: [PodView], counts: [String: Int] = [:], at now: Duration) {
     let found = pods.compactMap(PodProblem.init)
     let previous = records
     records.merge(counts) { max($0, $1) }
@@ -69,12 +70,8 @@ struct PodHistory {
   /// Returns a key for each started container of the pod.
   ///
   /// Keys use the node and container names, so that a replacement pod does not count as progress.
-  private static func starts(of pod: JSONValue) -> [String] {
-    let node = pod["spec"]?["nodeName"]?.string ?? ""
-    let statuses: [JSONValue] = ["initContainerStatuses", "containerStatuses"]
-      .flatMap { pod["status"]?[$0]?.array ?? [] }
-    return statuses.filter { $0["containerID"] != nil }
-      .map { "started \(node) \($0["name"]?.string ?? "")" }
+  private static func starts(of pod: PodView) -> [String] {
+    pod.allStatuses.filter { $0.id != nil }.map { "started \(pod.node ?? "") \($0.name)" }
   }
 
   func remedy(for problem: PodProblem) -> String {
@@ -91,14 +88,10 @@ struct PodHistory {
   ///
   /// The pod is allowed two more starts, because the first start may still see the previous
   /// ConfigMap.
-  private mutating func mayRecover(_ pod: JSONValue) -> Bool {
+  private mutating func mayRecover(_ pod: PodView) -> Bool {
     var restarts: [String: Int] = [:]
-    for key in ["initContainerStatuses", "containerStatuses"] {
-      for status in pod["status"]?[key]?.array ?? [] {
-        restarts[status["name"]?.string ?? ""] = max(0, status["restartCount"]?.integer ?? 0)
-      }
-    }
-    let uid = pod["metadata"]?["uid"]?.string ?? ""
+    for status in pod.allStatuses { restarts[status.name] = max(0, status.restarts) }
+    let uid: String = pod.uid
     previousRestarts[uid] = previousRestarts[uid] ?? restarts
     guard case .crash(let name) = PodProblem(pod)?.kind, let previous = previousRestarts[uid]?[name]
     else { return false }

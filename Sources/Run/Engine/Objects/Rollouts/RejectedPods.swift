@@ -19,30 +19,31 @@ struct RejectedPods: Sendable {
   /// Returns the affected workloads of a namespace; none if the API does not report them.
   static func all(in namespace: String, _ api: KubernetesAPI) async -> [Self] {
     let place = "namespaces/\(namespace)"
-    let events = try? await api.list("/api/v1/\(place)/events?fieldSelector=reason%3DFailedCreate")
-    func time(_ event: JSONValue) -> String { event["lastTimestamp"]?.string ?? "" }
+    let list: String = "/api/v1/\(place)/events?fieldSelector=reason%3DFailedCreate"
+    let events: [EventView]? = try? await api.list(list, EventView.init)
     var seen: Set<String> = []
     var found: [Self] = []
-    for event in (events ?? []).sorted(by: { time($0) < time($1) }).reversed() {
-      guard let subject = event["involvedObject"], let uid = subject["uid"]?.string,
-        let kind = subject["kind"]?.string, let group = groups[kind],
-        let name = subject["name"]?.string, seen.insert(uid).inserted
-      else { continue }
-      let path = "/apis/\(group)/v1/\(place)/\(kind.lowercased())s/\(name.percentEncoded)"
+    for event in (events ?? []).sorted(by: { $0.lastSeen < $1.lastSeen }).reversed() {
+      let subject: ObjectReference = event.subject
+      guard let group = groups[subject.kind], seen.insert(subject.uid).inserted else { continue }
+      let plural: String = subject.kind.lowercased() + "s"
+      let path = "/apis/\(group)/v1/\(place)/\(plural)/\(subject.name.percentEncoded)"
       // An event stays for an hour after its cause is gone.
-      guard let live = try? await api.get(path), live["metadata"]?["uid"]?.string == uid,
+      guard let live = try? await api.get(path).map(WorkloadView.init), live.uid == subject.uid,
         lacksPods(live)
       else { continue }
-      let object = APIObject(live, reason: "")
-      let workload = object.owners.first { $0.kind == "Deployment" } ?? object
-      found.append(Self(workload: workload, message: event["message"]?.string ?? ""))
+      let object = APIObject(live.json, reason: "")
+      let deployment: String? = live.controller.flatMap { $0.kind == "Deployment" ? $0.name : nil }
+      let workload =
+        object.owners.first { $0.kind == "Deployment" && $0.name == deployment } ?? object
+      found.append(Self(workload: workload, message: event.message))
     }
     return found
   }
 
-  private static func lacksPods(_ object: JSONValue) -> Bool {
+  private static func lacksPods(_ object: WorkloadView) -> Bool {
     Workload(object)?.lacksPods
-      ?? ["active", "succeeded", "failed"].allSatisfy { object["status"]?[$0]?.integer ?? 0 == 0 }
+      ?? ["active", "succeeded", "failed"].allSatisfy { object.count($0) == 0 }
   }
 
   /// Returns the workload and the reason, redacting the pod's `secrets`, which a webhook may quote.

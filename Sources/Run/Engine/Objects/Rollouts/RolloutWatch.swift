@@ -30,7 +30,8 @@ struct RolloutWatch {
     self.loop = loop
     secrets = objects.flatMap(\.secrets)
     workloads = objects.filter { object in
-      guard let workload = Workload(object.content), workload.kind != .replicaSet else {
+      guard let workload = Workload(WorkloadView(object.content)), workload.kind != .replicaSet
+      else {
         return false
       }
       return workload.hold != .onDelete && !loop.tolerated.contains(object.workloadName)
@@ -79,15 +80,9 @@ struct RolloutWatch {
   private var refusals: [String] { latest.refused.map { $0.description(hiding: secrets) } }
 
   /// Omits the pods of a Deployment's earlier revisions, which stay until the new pods run.
-  static func newest(_ pods: [JSONValue]) -> [JSONValue] {
-    func version(_ pod: JSONValue) -> String? {
-      pod["metadata"]?["labels"]?["pod-template-hash"]?.string
-    }
-    func creation(_ pod: JSONValue) -> String {
-      pod["metadata"]?["creationTimestamp"]?.string ?? ""
-    }
-    let newest = pods.max { creation($0) < creation($1) }.flatMap(version)
-    return newest == nil ? pods : pods.filter { version($0) == newest }
+  static func newest(_ pods: [PodView]) -> [PodView] {
+    let newest: String? = pods.max { $0.created < $1.created }?.templateHash
+    return newest == nil ? pods : pods.filter { $0.templateHash == newest }
   }
 
   /// Returns the failure with the worst problem of each workload, the logs of those pods, and remedies.
@@ -129,26 +124,29 @@ extension APIObject {
 }
 
 extension KubernetesAPI {
-  func pods(in namespace: String, labels: [String: String]) async throws -> [JSONValue] {
+  func pods(in namespace: String, labels: [String: String]) async throws -> [PodView] {
     let selector = labels.sorted { $0.key < $1.key }
       .map { "\($0.key.replacing("/", with: "%2F"))%3D\($0.value)" }.joined(separator: "%2C")
-    return try await skim("/api/v1/namespaces/\(namespace)/pods?labelSelector=\(selector)") { $0 }
+    return try await skim(
+      "/api/v1/namespaces/\(namespace)/pods?labelSelector=\(selector)",
+      PodView.init
+    )
   }
 
   /// Returns the latest event that says why an image is not pulled or a pod is not created.
   fileprivate func event(about problem: PodProblem) async throws -> String? {
-    let isWanted: (JSONValue) -> Bool
+    let isWanted: (EventView) -> Bool
     switch problem.kind {
-    case .image: isWanted = { $0["message"]?.string?.hasPrefix("Failed to pull image") == true }
+    case .image: isWanted = { $0.message.hasPrefix("Failed to pull image") }
     case .creating:
       // The pod has been scheduled by now, so FailedScheduling events are stale.
-      isWanted = { $0["type"]?.string == "Warning" && $0["reason"]?.string != "FailedScheduling" }
+      isWanted = { $0.isWarning && $0.reason != "FailedScheduling" }
     default: return nil
     }
     let events = try await list(
       "/api/v1/namespaces/\(problem.namespace)/events?fieldSelector=involvedObject.name%3D\(problem.pod)"
     )
-    return events.last(where: isWanted)?["message"]?.string
+    return events.map(EventView.init).last(where: isWanted)?.message
   }
 
   /// Returns the last lines of the container's log; after a crash, those of the crashed container.

@@ -9,12 +9,12 @@ struct Rollouts: Sendable {
   /// Why the rollouts are not complete.
   private(set) var unfinished: [PendingCondition] = []
   /// The pods of the incomplete rollouts.
-  private(set) var pods: [JSONValue] = []
+  private(set) var pods: [PodView] = []
   /// The identity of the workload of each of those pods, by `NAMESPACE/NAME`.
   private(set) var owners: [String: String] = [:]
   private(set) var refused: [RejectedPods] = []
   /// Host-network pods that may be CNI agents; read only while nodes lack a pod network.
-  private(set) var networkPods: [JSONValue] = []
+  private(set) var networkPods: [PodView] = []
   /// Counters that increase during a rollout, by name.
   private(set) var counts: [String: Int] = [:]
 
@@ -24,13 +24,13 @@ struct Rollouts: Sendable {
   init(of workloads: [APIObject], without nodes: Set<String>, _ api: KubernetesAPI) async throws {
     let resources = try await api.resources(of: Set(workloads.map(\.apiVersion)))
     let found = try await workloads.concurrentMap(limit: KubernetesAPI.requestLimit) {
-      workload -> (rollout: Workload?, reason: String?, pods: [JSONValue]) in
+      workload -> (rollout: Workload?, reason: String?, pods: [PodView]) in
       guard let resource = resources[workload] else { return (nil, nil, []) }
       let path = resource.path(name: workload.name, namespace: workload.namespace)
       guard let object = try await api.get(path) else {
         return (nil, "\(workload.title) is missing", [])
       }
-      guard let rollout = Workload(object) else { return (nil, nil, []) }
+      guard let rollout = Workload(WorkloadView(object)) else { return (nil, nil, []) }
       guard let missing = rollout.missing else { return (rollout, nil, []) }
       let all = try await api.pods(in: workload.namespace ?? "default", labels: rollout.podLabels)
       let newest = RolloutWatch.newest(all)
@@ -63,10 +63,8 @@ struct Rollouts: Sendable {
   }
 
   private static func cordonedNodes(_ api: KubernetesAPI) async throws -> Set<String> {
-    let items: [JSONValue] = try await api.list(
-      "/api/v1/nodes?fieldSelector=spec.unschedulable%3Dtrue"
-    )
-    return Set(items.map { NodeStatus($0) }.filter { !$0.isSchedulable }.map(\.name))
+    let path: String = "/api/v1/nodes?fieldSelector=spec.unschedulable%3Dtrue"
+    return Set(try await api.list(path, NodeView.init).filter { !$0.isSchedulable }.map(\.name))
   }
 
   /// Adds the host-network pods of one node, if nodes are still waiting for the pod network.
@@ -75,15 +73,16 @@ struct Rollouts: Sendable {
   private mutating func addNetwork(_ api: KubernetesAPI) async throws {
     // A few nodes are enough; reading all nodes of a large cluster at each poll would cost too
     // much.
-    let nodes: [NodeStatus] = try await api.list("/api/v1/nodes", limit: 20) { NodeStatus($0) }
+    let nodes: [NodeStatus] = try await api.list("/api/v1/nodes", limit: 20) {
+      NodeStatus(NodeView($0))
+    }
     guard !nodes.contains(where: \.ready), let node = nodes.first(where: \.lacksNetwork) else {
       return
     }
     unfinished.append(PendingCondition(name: "", text: "the nodes have no pod network yet"))
     let path = "/api/v1/pods?fieldSelector=spec.nodeName%3D\(node.name.percentEncoded)"
-    let known = Set(pods.compactMap { $0["metadata"]?["uid"]?.string })
-    let all = try await api.list(path)
-    networkPods = all.filter { $0["spec"]?["hostNetwork"]?.bool == true }
-      .filter { !known.contains($0["metadata"]?["uid"]?.string ?? "") }
+    let known: Set<String> = Set(pods.map(\.uid))
+    networkPods = try await api.list(path, PodView.init)
+      .filter { $0.usesHostNetwork && !known.contains($0.uid) }
   }
 }
