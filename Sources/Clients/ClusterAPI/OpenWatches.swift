@@ -57,30 +57,6 @@ package struct OpenWatches: Sendable, Equatable {
 }
 
 extension KubernetesAPI {
-  /// Returns the lines of a gauge, for `OpenWatches`.
-  ///
-  /// Metrics are sorted by name, so it stops reading once it is past the gauge, which skips
-  /// megabytes.
-  package func watchMetrics(_ gauge: String) async throws -> [String] {
-    let start = Array("\(gauge){".utf8)
-    var found: [String] = []
-    var isPast = false
-    let status = try await client.lines(
-      "GET",
-      "/metrics",
-      body: nil,
-      deadline: .seconds(5),
-      until: { isPast },
-      { line in
-        if line.starts(with: "apiserver_request_".utf8) { isPast = true }
-        if line.starts(with: start), found.count < 10_000 {
-          found.append(String(decoding: line, as: UTF8.self))
-        }
-      }
-    )
-    return status == 200 ? found : []
-  }
-
   /// Returns when the leader of a component last renewed its lease; nil if there is none.
   package func leaderRenewal(of component: String) async throws -> String? {
     let path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/\(component)"

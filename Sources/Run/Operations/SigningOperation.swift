@@ -35,7 +35,8 @@ package struct SigningOperation: Sendable {
   ) async throws -> [String] {
     let signer = try await RecordedKeys(session: session).signer()
     let clients = try await session.stateReader.recordedControlPlane().clients
-    guard let objects = try await clients.withAnyAPI({ try await $0.signingRequests() }) else {
+    guard let objects = try await clients.withAnyAPI({ try await SigningRequestAPI($0).all() })
+    else {
       throw Failure(
         .invalidInput,
         "this command needs Kubernetes 1.19 or newer",
@@ -74,16 +75,17 @@ package struct SigningOperation: Sendable {
     let signer: ClusterSigner = try await RecordedKeys(session: session).signer()
     let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
     let failures = try await clients.withAnyAPI { api in
+      let requests = SigningRequestAPI(api)
       var failures: [Failure] = []
       for (request, content) in valid {
-        if try await api.issue(signer.certificate(for: content), for: request.object) {
+        if try await requests.issue(signer.certificate(for: content), for: request.object) {
           await session.events(.note("signed \(Excerpt.quoted(request.name))"))
           continue
         }
         failures.append(Self.unsigned(request, "it has changed meanwhile", "run the command again"))
       }
       for (request, reason) in invalid {
-        _ = try await api.fail(request.object, because: reason)
+        _ = try await requests.fail(request.object, because: reason)
         failures.append(Self.unsigned(request, reason, "its client has to make another request"))
       }
       return failures

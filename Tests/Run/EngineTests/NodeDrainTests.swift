@@ -206,7 +206,9 @@ import Values
       let body: JSONValue = path.hasPrefix("/api/v1/pods") ? ["items": [pod]] : pod
       return SecureClient.Reply(status: 200, body: body.encoded)
     }
-    #expect(try await KubernetesAPI(client: client).overduePods(at: .now()).count == count)
+    #expect(
+      try await DrainAPI(KubernetesAPI(client: client)).overduePods(at: .now()).count == count
+    )
   }
 
   /// Budgets protect both pods.
@@ -267,7 +269,10 @@ import Values
       let message: JSONValue = ["message": .string(reason ?? "")]
       return SecureClient.Reply(status: status, body: message.encoded)
     }
-    let found = try await KubernetesAPI(client: client).evict(NodePod([:]), isDryRun: true)
+    let found = try await DrainAPI(KubernetesAPI(client: client)).evict(
+      NodePod([:]),
+      isDryRun: true
+    )
     #expect(found == reason)
   }
 
@@ -280,7 +285,7 @@ import Values
       return SecureClient.Reply(status: 200, body: version.encoded)
     }
     let api = KubernetesAPI(client: client)
-    _ = try await api.refusal(toEvict: NodePod([:]))
+    _ = try await DrainAPI(api).refusal(toEvict: NodePod([:]))
     _ = try await ControlPlaneActivityReader(api: api, limit: .seconds(600)).podError()
     #expect(server.state.dryRuns == expected)
   }
@@ -292,7 +297,7 @@ import Values
       return SecureClient.Reply(status: 403, body: body.encoded)
     }
     let failure = await #expect(throws: Failure.self) {
-      try await KubernetesAPI(client: client).evict(NodePod([:]))
+      try await DrainAPI(KubernetesAPI(client: client)).evict(NodePod([:]))
     }
     #expect(failure?.kind == .forbidden)
   }

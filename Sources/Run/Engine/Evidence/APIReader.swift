@@ -75,7 +75,7 @@ struct APIReader: Sendable {
       hasServers ? try await outcomes.ignoredDeployments(at: now) : []
     }
     async let waiting = optional { try await outcomes.waitingPods(on: running, at: now) }
-    async let overdue = optional { try await api.overduePods(at: now) }
+    async let overdue = optional { try await DrainAPI(api).overduePods(at: now) }
     let hasSandbox: Bool = !UntrustedPods.sandboxes(in: cluster).isEmpty
     async let untrusted = optional { () async throws -> [PodView] in
       hasSandbox ? try await api.pods(where: UntrustedPods.includes) : []

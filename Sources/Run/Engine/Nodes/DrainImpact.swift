@@ -119,12 +119,12 @@ extension ClusterClients {
         (NodeStatus(NodeView(node)), NodeResources(NodeView(node).status["allocatable"]))
       }
       var blocked: [String: String] = [:]
-      let strict = try await api.namespacesWithoutSpareDisruptions()
+      let strict = try await DrainAPI(api).namespacesWithoutSpareDisruptions()
       let doubtful = pods.filter {
         $0.moves && !$0.isCrashing && nodes.contains($0.node) && strict.contains($0.namespace)
       }
       for pod in doubtful.prefix(Self.mostDryRuns) {
-        blocked[pod.title] = try await api.refusal(toEvict: pod)
+        blocked[pod.title] = try await DrainAPI(api).refusal(toEvict: pod)
       }
       let free = Dictionary(
         room.filter { $0.0.ready && $0.0.isSchedulable && !ending.contains($0.0.name) }
@@ -159,23 +159,25 @@ extension KubernetesAPI {
   func supportsDryRuns() async throws -> Bool {
     try await release().map { Catalog.standard.has(.serverDryRun, at: $0.minor) } ?? true
   }
+}
 
+extension DrainAPI {
   /// Returns why the pod cannot be evicted now, and leaves it running.
   ///
   /// A server without dry runs is not asked, because it could evict the pod.
   func refusal(toEvict pod: NodePod) async throws -> String? {
-    guard try await supportsDryRuns() else { return nil }
+    guard try await api.supportsDryRuns() else { return nil }
     return try await evict(pod, isDryRun: true)
   }
 
   /// Whether the operator has the permissions that a drain needs.
-  func allowsDrains() async throws -> Bool {
+  func isAllowed() async throws -> Bool {
     let requests: [JSONValue] = [
       ["verb": "list", "resource": "pods"], ["verb": "patch", "resource": "nodes"],
       ["verb": "create", "resource": "pods", "subresource": "eviction"],
     ]
     for request in requests {
-      let review = try await create(
+      let review = try await api.create(
         ["spec": ["resourceAttributes": request]],
         in: "/apis/authorization.k8s.io/v1/selfsubjectaccessreviews"
       )
@@ -187,7 +189,10 @@ extension KubernetesAPI {
   /// The namespaces in which a disruption budget allows no eviction now.
   fileprivate func namespacesWithoutSpareDisruptions() async throws -> Set<String> {
     for version in ["v1", "v1beta1"] {
-      let budgets = try await list("/apis/policy/\(version)/poddisruptionbudgets", ObjectView.init)
+      let budgets = try await api.list(
+        "/apis/policy/\(version)/poddisruptionbudgets",
+        ObjectView.init
+      )
       guard !budgets.isEmpty else { continue }
       return Set(budgets.filter { $0.status["disruptionsAllowed"] == 0 }.map(\.namespace))
     }

@@ -74,7 +74,7 @@ struct NodeDrain: Sendable {
     let keepsPods: Bool = reason.stays && node.isCordonedByOthers
     let pinned: Set<String>? =
       keepsPods ? try await VolumeReader(clients: clients).claims(boundTo: [node.name]) : nil
-    try await clients.withAnyAPI { try await $0.cordon(node) }
+    try await clients.withAnyAPI { try await DrainAPI($0).cordon(node) }
     try await awaitDeparture(from: node.name, for: reason, pinned: pinned)
     if !reason.stays || reason == .rebuild, node.ready { try await awaitVolumes(of: node.name) }
     await events(.stepDone(host: node.name, step: "drained"))
@@ -82,7 +82,7 @@ struct NodeDrain: Sendable {
 
   func cordon(_ names: [String]) async throws {
     for node in try await clients.nodes(names) where node.ready {
-      try await clients.withAnyAPI { try await $0.cordon(node) }
+      try await clients.withAnyAPI { try await DrainAPI($0).cordon(node) }
     }
   }
 
@@ -90,7 +90,7 @@ struct NodeDrain: Sendable {
   func uncordon(_ names: [String]) async throws {
     do {
       for node in try await clients.nodes(names) where node.isDrained {
-        try await clients.withAnyAPI { try await $0.uncordon(node.name) }
+        try await clients.withAnyAPI { try await DrainAPI($0).uncordon(node.name) }
         await events(.stepDone(host: node.name, step: "uncordoned"))
       }
     } catch let failure as Failure where failure.kind.isAccessDenied {
@@ -132,7 +132,7 @@ struct NodeDrain: Sendable {
       var ending: [PendingCondition] = []
       var kept: [PendingCondition] = []
       try await clients.withAnyAPI { api in
-        let pods: [NodePod] = try await api.pods(on: node)
+        let pods: [NodePod] = try await DrainAPI(api).pods(on: node)
           .filter { $0.moves && first?.contains($0.uid) != false && !(stays && $0.hasEnded) }
         first = first ?? Set(pods.map(\.uid))
         let now: Timestamp = try await Self.time(for: pods, on: node, api)
@@ -141,9 +141,9 @@ struct NodeDrain: Sendable {
           let remains: Bool = !pod.isLeaving && pinned.map(pod.needsNode) == true
           var why: String?
           if remains {
-            why = try await api.refusal(toEvict: pod)
+            why = try await DrainAPI(api).refusal(toEvict: pod)
           } else if !pod.isLeaving {
-            why = try await api.evict(pod)
+            why = try await DrainAPI(api).evict(pod)
           }
           // A disruption budget does not protect a crashing pod.
           let isBroken: Bool = pod.isCrashing || isRebuild && !pod.isReady
@@ -216,7 +216,7 @@ struct NodeDrain: Sendable {
     let poll = Poll(until: "\(node) has released its volumes", timeout: limit, events)
     while true {
       // After an error, it is unknown whether volumes are in use.
-      let volumes = try? await clients.withAnyAPI { try await $0.volumesInUse(on: node) }
+      let volumes = try? await clients.withAnyAPI { try await DrainAPI($0).volumesInUse(on: node) }
       guard volumes != [], try await poll.again(volumes?.first ?? "") else { return }
     }
   }

@@ -84,7 +84,7 @@ package struct RevokedNodes: Sendable {
   }
 
   private func pods(_ api: KubernetesAPI) async throws -> [NodePod] {
-    try await names.concurrentMap { try await api.pods(on: $0) }.flatMap(\.self)
+    try await names.concurrentMap { try await DrainAPI(api).pods(on: $0) }.flatMap(\.self)
   }
 
   /// Force-deletes the pods of the revoked nodes.
@@ -92,7 +92,7 @@ package struct RevokedNodes: Sendable {
   /// A finalizer may keep a Pod object, but Kubernetes still rejects its tokens a minute later.
   private func deletePods(_ api: KubernetesAPI) async throws {
     _ = try await pods(api).concurrentMap(limit: KubernetesAPI.requestLimit) { pod -> Bool in
-      try await api.deleteAtOnce(pod)
+      try await DrainAPI(api).deleteAtOnce(pod)
       return true
     }
   }

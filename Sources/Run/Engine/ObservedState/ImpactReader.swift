@@ -59,7 +59,7 @@ struct ImpactReader {
       moves.nodes = try await clients.withAnyAPI {
         try await $0.nodes().map(RunningCluster.Node.init)
       }
-      if !isAdmin, try await !clients.withAnyAPI({ try await $0.allowsDrains() }) {
+      if !isAdmin, try await !clients.withAnyAPI({ try await DrainAPI($0).isAllowed() }) {
         moves.blocker = .forbidden
       }
     } catch  where !(error is CancellationError) {
@@ -138,7 +138,7 @@ struct ImpactReader {
     var found: Set<RemovedAPI> = []
     for host in observedState.names(with: .controlPlane) {
       let used = try await unlessDown {
-        try await clients.withAPI(of: host) { try await $0.removedAPIs() }
+        try await clients.withAPI(of: host) { try await ServerMetrics($0).removedAPIs() }
       }
       found.formUnion(used ?? [])
     }

@@ -253,7 +253,7 @@ package struct WorkloadRestart: Sendable {
       guard let pod = pods.map(NodePod.init).first(where: { $0.isReady && !$0.isLeaving }) else {
         return nil
       }
-      return try await api.refusal(toEvict: pod)
+      return try await DrainAPI(api).refusal(toEvict: pod)
     }
   }
 

@@ -100,7 +100,7 @@ struct ClientHealth {
     let name = gauge
     let metrics: [[String]]? = try await unlessDown {
       try await hosts.concurrentMap(limit: KubernetesAPI.requestLimit) { host in
-        try await clients.withAPI(of: host) { try await $0.watchMetrics(name) }
+        try await clients.withAPI(of: host) { try await ServerMetrics($0).lines(ofGauge: name) }
       }
     }
     return OpenWatches(metrics: metrics ?? [])

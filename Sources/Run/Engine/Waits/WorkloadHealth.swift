@@ -169,7 +169,7 @@ extension ClusterClients {
     guard !nodes.isEmpty else { return [] }
     return try await withAnyAPI { api in
       try await nodes.concurrentMap(limit: KubernetesAPI.requestLimit) {
-        try await api.pods(on: $0)
+        try await DrainAPI(api).pods(on: $0)
       }.flatMap(\.self)
     }
   }

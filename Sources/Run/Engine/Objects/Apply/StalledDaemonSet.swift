@@ -27,7 +27,7 @@ struct StalledDaemonSet {
       guard try await api.node(name) == nil else { return false }
     }
     guard let old = pods.first(where: { !$0.isNew })?.pod else { return true }
-    _ = try await api.evict(old)
+    _ = try await DrainAPI(api).evict(old)
     return false
   }
 }

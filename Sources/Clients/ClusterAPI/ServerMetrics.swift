@@ -34,7 +34,36 @@ package struct RemovedAPI: Sendable, Hashable, Comparable {
   }
 }
 
-extension KubernetesAPI {
+/// Reads the metrics of one API server.
+package struct ServerMetrics: Sendable {
+  private let client: SecureClient
+
+  package init(_ api: KubernetesAPI) { client = api.client }
+
+  /// Returns the lines of a gauge, for `OpenWatches`.
+  ///
+  /// Metrics are sorted by name, so it stops reading once it is past the gauge, which skips
+  /// megabytes.
+  package func lines(ofGauge gauge: String) async throws -> [String] {
+    let start = Array("\(gauge){".utf8)
+    var found: [String] = []
+    var isPast = false
+    let status = try await client.lines(
+      "GET",
+      "/metrics",
+      body: nil,
+      deadline: .seconds(5),
+      until: { isPast },
+      { line in
+        if line.starts(with: "apiserver_request_".utf8) { isPast = true }
+        if line.starts(with: start), found.count < 10_000 {
+          found.append(String(decoding: line, as: UTF8.self))
+        }
+      }
+    )
+    return status == 200 ? found : []
+  }
+
   /// Returns the APIs that clients have used since this server started, and that a later release
   /// removes.
   package func removedAPIs() async throws -> Set<RemovedAPI> {

@@ -4,13 +4,18 @@ import Essentials
 import Manifests
 package import Values
 
-extension KubernetesAPI {
+/// Reads and answers CertificateSigningRequests.
+package struct SigningRequestAPI: Sendable {
+  private let api: KubernetesAPI
+
   private static let certificates = "/apis/certificates.k8s.io/v1"
 
+  package init(_ api: KubernetesAPI) { self.api = api }
+
   /// Returns all CertificateSigningRequests; nil before Kubernetes 1.19, which lacks their API.
-  package func signingRequests() async throws -> [JSONValue]? {
-    guard try await get(Self.certificates) != nil else { return nil }
-    return try await list("\(Self.certificates)/certificatesigningrequests")
+  package func all() async throws -> [JSONValue]? {
+    guard try await api.get(Self.certificates) != nil else { return nil }
+    return try await api.list("\(Self.certificates)/certificatesigningrequests")
   }
 
   /// Adds a certificate in PEM to a request.
@@ -36,7 +41,7 @@ extension KubernetesAPI {
     let name = ObjectView(request).name.percentEncoded
     let version = ObjectView(request).resourceVersion.map(JSONValue.string) ?? .null
     do {
-      return try await merge(
+      return try await api.merge(
         ["metadata": ["resourceVersion": version], "status": status],
         into: "\(Self.certificates)/certificatesigningrequests/\(name)/status"
       )

@@ -4,15 +4,21 @@ import Manifests
 package import Values
 
 /// Requests that drain a node.
-extension KubernetesAPI {
+package struct DrainAPI: Sendable {
+  package let api: KubernetesAPI
+
+  package init(_ api: KubernetesAPI) { self.api = api }
+
   /// Returns the pods of a node.
   package func pods(on node: String) async throws -> [NodePod] {
-    try await skim("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)") { NodePod(PodView($0)) }
+    try await api.skim("/api/v1/pods?fieldSelector=spec.nodeName%3D\(node)") {
+      NodePod(PodView($0))
+    }
   }
 
   /// Returns up to 100 pods that their kubelets should have removed at least 10 s before `now`.
   package func overduePods(at now: Timestamp) async throws -> [NodePod] {
-    try await pods(limit: 100) { object in
+    try await api.pods(limit: 100) { object in
       let pod = NodePod(object)
       return pod.isOverdue(at: now, bySeconds: 10) && !pod.awaitsFinalizer
     }.map(NodePod.init)
@@ -30,7 +36,7 @@ extension KubernetesAPI {
     ]
     if isDryRun { eviction["deleteOptions"] = ["dryRun": ["All"]] }
     // Here 429 means that the eviction is denied, so do not retry.
-    let reply = try await client.send("POST", path, body: JSONValue.object(eviction).encoded)
+    let reply = try await api.client.send("POST", path, body: JSONValue.object(eviction).encoded)
     guard !reply.succeeded, reply.status != 404 else { return nil }
     let answer = JSONValue.parse(reply.body)
     let message = answer?["message"]?.string ?? "HTTP \(reply.status)"
@@ -38,7 +44,7 @@ extension KubernetesAPI {
     // terminating namespace or a webhook). A missing RBAC permission is also 403, but permanent, so
     // it is recognized by its message.
     guard reply.status != 401, !message.contains("cannot create resource") else {
-      throw refused("POST", path, reply)
+      throw api.refused("POST", path, reply)
     }
     let refusal = ApplyResult.Rejection(status: reply.status, message: message)
     guard !isDryRun || !refusal.rejectsDryRun else { return nil }
@@ -50,20 +56,20 @@ extension KubernetesAPI {
   package func deleteAtOnce(_ pod: NodePod) async throws {
     let path: String = "/api/v1/namespaces/\(pod.namespace)/pods/\(pod.name)"
     let options: JSONValue = ["gracePeriodSeconds": 0, "preconditions": ["uid": .string(pod.uid)]]
-    let reply = try await send(
+    let reply = try await api.send(
       "DELETE",
       path,
       body: options.encoded,
       contentType: "application/json"
     )
     guard reply.succeeded || [404, 409].contains(reply.status) else {
-      throw refused("DELETE", path, reply)
+      throw api.refused("DELETE", path, reply)
     }
   }
 
   /// Returns the volumes that the kubelet of a node has not released yet.
   package func volumesInUse(on node: String) async throws -> [String] {
-    try await get("/api/v1/nodes/\(node)").map(NodeView.init)?.volumesInUse ?? []
+    try await api.get("/api/v1/nodes/\(node)").map(NodeView.init)?.volumesInUse ?? []
   }
 
   /// Cordons a node, unless it is already cordoned.
@@ -90,7 +96,7 @@ extension KubernetesAPI {
     _ metadata: JSONValue,
     unschedulable: JSONValue
   ) async throws -> Bool {
-    try await merge(
+    try await api.merge(
       ["metadata": metadata, "spec": ["unschedulable": unschedulable]],
       into: "/api/v1/nodes/\(node)"
     )
