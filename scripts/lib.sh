@@ -134,9 +134,30 @@ swift_build() {
       set -- -Xcxx "$flag" "$@"
     done
   fi
+  # One compiler for a whole module reads its imports once, instead of once for each batch of files. Only batches can
+  # keep many cores busy, though. With threads, it writes the object for each file that SwiftPM expects.
+  cores=$(getconf _NPROCESSORS_ONLN)
+  if [ "$cores" -le 4 ]; then
+    for flag in -whole-module-optimization -disable-batch-mode "$cores" -num-threads; do set -- -Xswiftc "$flag" "$@"; done
+  fi
   # BoringSSL is optimized in debug builds too: otherwise, each backup's scrypt takes seconds.
-  alone swift build --build-system native --disable-index-store -debug-info-format none -Xcxx -O2 "$@" >&2
+  set -- swift build --build-system native --disable-index-store -debug-info-format none -Xcxx -O2 "$@"
+  [ "$({ { alone "$@" 2>&1 3>&- && echo built >&3; } | build_progress >&2; } 3>&1)" = built ]
 }
+
+# build_progress copies a build's output, without the remark that no flag turns off. On a terminal, steps share a line.
+build_progress() (
+  wipe=
+  [ ! -t 1 ] || wipe=$(printf '\r\033[K')
+  while IFS= read -r line; do
+    case ${wipe:+terminal}:$line in
+      *':remark: Incremental compilation has been disabled'*) ;;
+      terminal:\[[0-9]*) printf '%s%.79s' "$wipe" "$line" ;;
+      *) printf '%s%s\n' "$wipe" "$line" ;;
+    esac
+  done
+)
+
 swift_test() { swift test --build-system native --skip-build --scratch-path "$KUBEWRIGHT_BUILD" "$@"; }
 
 # build_folder prints where the link $KUBEWRIGHT_BUILD/debug leads, also before the first build.
