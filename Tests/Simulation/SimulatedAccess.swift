@@ -123,6 +123,10 @@ struct SimulatedAccess: HostAccess, Transport {
     return try await world.run(script, on: name)
   }
 
+  func stream(script: String, _ data: ScriptData, deadline: Duration) async throws -> ScriptResult {
+    throw Failure(.internalError, host: host, "this host has no volumes")
+  }
+
   func upload(
     file: String,
     to path: String,

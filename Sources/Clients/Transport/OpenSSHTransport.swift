@@ -50,6 +50,12 @@ package struct OpenSSHTransport: Transport {
     try await shell.run(script: script, deadline: deadline, onLine: onLine)
   }
 
+  package func stream(script: String, _ data: ScriptData, deadline: Duration) async throws
+    -> ScriptResult
+  {
+    try await shell.stream(script: script, data, deadline: deadline)
+  }
+
   package func upload(
     file: String,
     to path: String,

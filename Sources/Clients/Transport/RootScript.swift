@@ -24,6 +24,11 @@ struct RootScript: Sendable, Equatable {
     parameters: []
   )
 
+  /// Like `script`, for a script of `length` bytes that reads the rest of standard input itself.
+  static func reading(after length: Int) -> RootScript {
+    RootScript(body: #"(eval "$(dd bs=1 count="$1" 2>/dev/null)")"#, parameters: [String(length)])
+  }
+
   /// Returns `script` as one compound command.
   static func framed(_ script: String) -> String {
     "{ :\n\(script)\n}\n"

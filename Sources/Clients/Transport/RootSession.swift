@@ -16,6 +16,10 @@ enum SessionInput: Sendable {
   case text([UInt8])
   /// If no password precedes it, the process reads the file directly.
   case file(FileDescriptor)
+  /// It cannot be repeated, so it begins only when root's sh runs.
+  case stream(ByteSource)
+
+  var isStream: Bool { if case .stream = self { true } else { false } }
 
   /// Rewinds the file for a retry.
   func rewind() throws {
@@ -32,6 +36,8 @@ struct RootSession: Sendable {
   /// Sent to sudo only if it asks.
   let password: Sensitive?
   let input: SessionInput
+  /// Takes the script's output, which then has neither lines nor a limit.
+  var sink: ByteSink?
   let deadline: Duration
 
   /// The maximum size of a script's standard output in bytes.
@@ -116,14 +122,19 @@ struct RootSession: Sendable {
         return .expired
       }
       if let writer {
-        group.addTask { .fed(refused: await feed(writer, cues: cues)) }
+        group.addTask { .fed(refused: try await feed(writer, cues: cues)) }
       }
 
       var output = OutputText(token: token)
       for try await buffer in execution.standardOutput {
         let wasReady = output.isReady
+        if wasReady, let sink {
+          try await sink(buffer.withUnsafeBytes { Array($0) })
+          continue
+        }
         let lines = buffer.withUnsafeBytes { output.take($0) }
         if output.isReady, !wasReady { cue.yield(.ready) }
+        if output.isReady, let sink { try await sink(output.removeBytes()) }
         for line in lines { await onLine(line) }
         guard output.count <= Self.outputLimit else {
           throw Failure(
@@ -162,42 +173,51 @@ struct RootSession: Sendable {
   ///
   /// Without a password, it sends the input immediately. A second prompt means a wrong password.
   /// - Returns: whether the password was wrong.
-  private func feed(_ writer: StandardInputWriter, cues: AsyncStream<OutputMarker>) async -> Bool {
+  private func feed(_ writer: StandardInputWriter, cues: AsyncStream<OutputMarker>) async throws
+    -> Bool
+  {
     var asked = false
     // If the process has already ended, its outcome has the reason.
     func finish() async { try? await writer.finish() }
-    guard let password else {
-      await copyInput(to: writer)
-      await finish()
-      return false
-    }
-    for await cue in cues {
-      switch cue {
-      case .prompt:
+    if password != nil || input.isStream {
+      var isReady: Bool = false
+      for await cue in cues {
+        isReady = cue == .ready
+        guard !isReady, let password else { break }
         guard !asked else {
           await finish()
           return true
         }
         asked = true
         _ = try? await writer.write(password.reveal() + [UInt8(ascii: "\n")])
-      case .ready:
-        await copyInput(to: writer)
+      }
+      guard isReady else {
         await finish()
         return false
       }
+    }
+    do { try await copyInput(to: writer) } catch is ClosedInput, is CancellationError {} catch {
+      await finish()
+      throw error
     }
     await finish()
     return false
   }
 
-  private func copyInput(to writer: StandardInputWriter) async {
+  /// The process no longer reads.
+  private struct ClosedInput: Error {}
+
+  private func copyInput(to writer: StandardInputWriter) async throws {
+    let send: ByteSink = { bytes in
+      guard (try? await writer.write(bytes)) == bytes.count else { throw ClosedInput() }
+    }
     switch input {
-    case .text(let bytes): _ = try? await writer.write(bytes)
+    case .text(let bytes): try await send(bytes)
+    case .stream(let source): try await source(send)
     case .file(let file):
       var chunk = [UInt8](repeating: 0, count: 1 << 20)
       while let count = try? chunk.withUnsafeMutableBytes({ try file.read(into: $0) }), count > 0 {
-        let sent = try? await writer.write(count == chunk.count ? chunk : Array(chunk[..<count]))
-        guard sent == count else { return }
+        try await send(count == chunk.count ? chunk : Array(chunk[..<count]))
       }
     }
   }

@@ -38,12 +38,35 @@ struct RootShell: Sendable {
     deadline: Duration,
     onLine: (String) async -> Void
   ) async throws -> ScriptResult {
-    let outcome = try await session(
-      .script,
-      input: .text(Array(RootScript.framed(minimumTimeout.shellStatement + script).utf8)),
-      deadline: deadline,
-      onLine: onLine
+    try await result(
+      of: session(.script, input: .text(framed(script)), deadline: deadline, onLine: onLine)
     )
+  }
+
+  /// See `Transport.stream`.
+  func stream(script: String, _ data: ScriptData, deadline: Duration) async throws -> ScriptResult {
+    let text: [UInt8] = framed(script)
+    switch data {
+    case .output(let sink):
+      return try await result(
+        of: session(.script, input: .text(text), sink: sink, deadline: deadline) { _ in }
+      )
+    case .input(let source):
+      let input: SessionInput = .stream { sink in
+        try await sink(text)
+        try await source(sink)
+      }
+      return try await result(
+        of: session(.reading(after: text.count), input: input, deadline: deadline) { _ in }
+      )
+    }
+  }
+
+  private func framed(_ script: String) -> [UInt8] {
+    Array(RootScript.framed(minimumTimeout.shellStatement + script).utf8)
+  }
+
+  private func result(of outcome: SessionOutcome) async throws -> ScriptResult {
     guard let code = outcome.exitCode else { throw await launcher.failure(of: outcome) }
     return ScriptResult(
       exitCode: code,
@@ -56,6 +79,7 @@ struct RootShell: Sendable {
   func session(
     _ script: RootScript,
     input: SessionInput,
+    sink: ByteSink? = nil,
     deadline: Duration,
     onLine: (String) async -> Void
   ) async throws -> SessionOutcome {
@@ -71,6 +95,7 @@ struct RootShell: Sendable {
         token: token,
         password: password,
         input: input,
+        sink: sink,
         deadline: deadline
       )
       let outcome = try await queue.run(within: deadline) {

@@ -86,6 +86,12 @@ struct OutputText: Sendable {
     return lines
   }
 
+  /// Returns what the script has printed so far, and forgets it.
+  mutating func removeBytes() -> [UInt8] {
+    defer { (bytes, lineStart) = ([], 0) }
+    return bytes
+  }
+
   /// Returns the last line if it has no line end.
   mutating func finish() -> String? {
     guard lineStart < bytes.count else { return nil }

@@ -24,6 +24,10 @@ package protocol Transport: Sendable {
     onLine: @Sendable (String) async -> Void
   ) async throws -> ScriptResult
 
+  /// Runs `script` like `run`, with a stream as its standard input or output.
+  /// - Throws: the errors of `run`, and those of the stream's source or sink.
+  func stream(script: String, _ data: ScriptData, deadline: Duration) async throws -> ScriptResult
+
   /// Uploads a local file to `path` as root.
   ///
   /// The file has a temporary name until its digest is verified and its mode is set.

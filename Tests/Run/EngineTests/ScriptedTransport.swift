@@ -33,6 +33,10 @@ struct ScriptedTransport: Transport {
     return result
   }
 
+  func stream(script: String, _ data: ScriptData, deadline: Duration) async throws -> ScriptResult {
+    throw Failure(.internalError, host: host, "this host has no volumes")
+  }
+
   func upload(
     file: String,
     to path: String,

@@ -57,6 +57,10 @@ struct DirectoryHost: Transport {
     )
   }
 
+  func stream(script: String, _ data: ScriptData, deadline: Duration) async throws -> ScriptResult {
+    throw Failure(.internalError, host: host, "this host has no volumes")
+  }
+
   func upload(
     file: String,
     to path: String,

@@ -30,6 +30,11 @@ import Values
       return ScriptResult(exitCode: 0, standardOutput: output, standardError: "")
     }
 
+    func stream(script: String, _ data: ScriptData, deadline: Duration) async throws -> ScriptResult
+    {
+      throw Failure(.internalError, host: host, "this host has no volumes")
+    }
+
     func upload(
       file: String,
       to path: String,

@@ -88,6 +88,10 @@ private struct GuardedTransport: Transport {
     return result
   }
 
+  func stream(script: String, _ data: ScriptData, deadline: Duration) async throws -> ScriptResult {
+    try await inner.stream(script: expected.checked(script), data, deadline: deadline)
+  }
+
   func upload(
     file: String,
     to path: String,
