@@ -156,10 +156,11 @@ let package = Package(
         nioPosix, nioSSL,
       ]
     ),
+    .systemLibrary(name: "CZlib"),
     // Passphrase-encrypted files and etcd snapshots.
     .target(
       name: "BackupFiles",
-      dependencies: ["Essentials", "Values", "Platform", crypto, cryptoExtras, system]
+      dependencies: ["CZlib", "Essentials", "Values", "Platform", crypto, cryptoExtras, system]
     ),
     // Helm charts: fetched, rendered by Helm, and turned into objects and hooks.
     .target(
@@ -484,7 +485,9 @@ let layers: KeyValuePairs<String, [String]> = [
   "Base": ["Essentials", "Values", "Platform", "YAML"],
   "Model": ["Catalog", "Manifests", "Spec", "Releases", "Conversion", "Facts", "PKI"],
   "Plan": ["Resources", "Components", "Addons", "Planner", "Objects", "Findings", "EKSDiagnosis"],
-  "Clients": ["TLS", "Artifacts", "Transport", "ClusterAPI", "BackupFiles", "Charts", "AWS"],
+  "Clients": [
+    "TLS", "Artifacts", "Transport", "ClusterAPI", "CZlib", "BackupFiles", "Charts", "AWS",
+  ],
   "Run": ["Engine", "Verify", "Operations", "SupportBundle", "Report", "Lab"],
   "CLI": ["Revision", "CNameService", "Commands", "kubewright"],
 ]

@@ -2,6 +2,7 @@
 
 import Essentials
 import SystemPackage
+package import Values
 
 /// The disks of this machine.
 package enum Disk {
@@ -15,6 +16,13 @@ package enum Disk {
     // A file system without a limit reports a total of zero.
     return (disk.f_blocks == 0 || Double(disk.f_bavail) * Double(disk.f_frsize) >= room.bytes)
       && (disk.f_files == 0 || Double(disk.f_favail) >= room.files)
+  }
+
+  /// Returns the room that this user has for a new file at `path`; nil if the disk does not say.
+  package static func freeSpace(beside path: String) -> DataSize? {
+    var disk = statvfs()
+    guard statvfs(path.parentDirectory, &disk) == 0, disk.f_blocks != 0 else { return nil }
+    return DataSize(kibibytes: Int(min(Double(disk.f_bavail) * Double(disk.f_frsize) / 1024, 1e15)))
   }
 
   /// Renames a file or a tree, so that a power cut leaves either all of it at `target`, or nothing.

@@ -37,7 +37,9 @@ package struct KubewrightCommand: AsyncParsableCommand {
       ),
       CommandGroup(
         name: "Data",
-        subcommands: [BackupCommand.self, RestoreCommand.self, EtcdCommand.self]
+        subcommands: [
+          BackupCommand.self, RestoreCommand.self, VolumeCommand.self, EtcdCommand.self,
+        ]
       ),
       CommandGroup(
         name: "Keys",

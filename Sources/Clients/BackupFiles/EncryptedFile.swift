@@ -2,8 +2,6 @@
 
 import Crypto
 import Essentials
-import Platform
-import SystemPackage
 package import Values
 import _CryptoExtras
 
@@ -17,11 +15,6 @@ package struct EncryptedFile: Sendable {
   package init(_ path: String) {
     self.path = path
   }
-
-  /// The size of a chunk of the payload in bytes; each chunk is authenticated on its own.
-  private static let chunkSize = 1 << 16
-  private static let tagSize = 16
-  private static let nonceSize = 16
 
   /// A file key, which can encrypt further files without the passphrase.
   package struct Key: Sendable, Codable {
@@ -63,18 +56,10 @@ package struct EncryptedFile: Sendable {
   /// Encrypts the file `source` to this path, so that the passphrase of `key` decrypts it.
   /// - Throws: `Failure` (`state`) if a file cannot be read or written.
   package func write(_ source: String, key: Key) throws {
-    let header = key.header
-    let fileKey = SymmetricKey(data: key.bytes)
-    let nonce = SymmetricKey(size: .bits128).data
-    let key = AgeHeader.key(from: fileKey, salt: nonce, info: "payload")
-    try copy(from: source, to: path) { input, output in
-      try output.writeAll(header.utf8)
-      try output.writeAll(nonce)
-      try Self.transform(input, output, chunk: Self.chunkSize) { chunk, position in
-        let box = try ChaChaPoly.seal(chunk, using: key, nonce: position)
-        return box.ciphertext + box.tag
-      }
-    }
+    let input: SourceFile = try SourceFile(source)
+    let output: AgeWriter = try AgeWriter(path, key: key)
+    while case let bytes = try input.read(upTo: 1 << 20), !bytes.isEmpty { try output.write(bytes) }
+    try output.finish()
   }
 
   /// Writes the decrypted content to `target`, with mode 0600, and returns the file's key.
@@ -92,7 +77,7 @@ package struct EncryptedFile: Sendable {
     _ = try read(to: target) { _ in SymmetricKey(data: key.bytes) }
   }
 
-  private static func fileKey(in header: AgeHeader, passphrase: Sensitive) throws -> SymmetricKey {
+  static func fileKey(in header: AgeHeader, passphrase: Sensitive) throws -> SymmetricKey {
     for form in forms(of: passphrase) {
       if let key = try header.fileKey(passphrase: form) { return key }
     }
@@ -103,37 +88,11 @@ package struct EncryptedFile: Sendable {
   }
 
   private func read(to target: String, open: (AgeHeader) throws -> SymmetricKey) throws -> Key {
-    try copy(from: path, to: target) { input, output in
-      let start = try input.read(upTo: AgeHeader.largest)
-      guard let header = AgeHeader(start) else {
-        throw Failure(
-          .invalidInput,
-          "\(path) is not a backup",
-          why: "it does not have the header of a passphrase-encrypted age file"
-        )
-      }
-      let fileKey: SymmetricKey = try open(header)
-      try input.seek(offset: Int64(header.size), from: .start)
-      let nonce = Data(try input.read(upTo: Self.nonceSize))
-      let key = AgeHeader.key(from: fileKey, salt: nonce, info: "payload")
-      do {
-        try Self.transform(input, output, chunk: Self.chunkSize + Self.tagSize) { chunk, position in
-          let box = try ChaChaPoly.SealedBox(
-            nonce: position,
-            ciphertext: chunk.dropLast(Self.tagSize),
-            tag: chunk.suffix(Self.tagSize)
-          )
-          return try ChaChaPoly.open(box, using: key)
-        }
-      } catch is CryptoKitError {
-        throw Failure(
-          .invalidInput,
-          "\(path) is damaged",
-          remedy: "use another copy of the backup"
-        )
-      }
-      return Key(header: header.text, fileKey)
-    }
+    let input: AgeReader = try AgeReader(path, open: open)
+    let output: PendingFile = try PendingFile(target)
+    while let bytes = try input.read() { try output.write(bytes) }
+    try output.finish()
+    return input.key
   }
 
   /// Returns the passphrase, and the variants that previous releases read from files with a byte
@@ -151,77 +110,6 @@ package struct EncryptedFile: Sendable {
       + files.map {
         Sensitive(String(String(decoding: $0, as: UTF8.self).prefix { !$0.isNewline }))
       }
-  }
-
-  /// Passes the rest of `input` through `change`, in chunks whose nonces encode their position.
-  private static func transform(
-    _ input: FileDescriptor,
-    _ output: FileDescriptor,
-    chunk size: Int,
-    _ change: (Data, ChaChaPoly.Nonce) throws -> Data
-  ) throws {
-    var counter: UInt64 = 0
-    var chunk = try input.read(upTo: size)
-    while true {
-      let next = chunk.count == size ? try input.read(upTo: size) : []
-      // An 11-byte chunk counter, followed by one byte that marks the last chunk.
-      let nonce =
-        [0, 0, 0] + (0..<8).reversed().map { UInt8(truncatingIfNeeded: counter >> ($0 * 8)) }
-        + [next.isEmpty ? 1 : 0]
-      try output.writeAll(try change(Data(chunk), ChaChaPoly.Nonce(data: nonce)))
-      if next.isEmpty { return }
-      chunk = next
-      counter += 1
-    }
-  }
-
-  /// Runs `body` with `source` and a temporary output file, which is renamed to `target` on
-  /// success.
-  private func copy<Result>(
-    from source: String,
-    to target: String,
-    _ body: (FileDescriptor, FileDescriptor) throws -> Result
-  ) throws -> Result {
-    let part = target + ".part"
-    do {
-      let input = try FileDescriptor.open(source, .readOnly, options: .closeOnExec)
-      let result = try input.closeAfter {
-        let output = try FileDescriptor.open(
-          part,
-          .writeOnly,
-          options: [.create, .truncate, .closeOnExec],
-          permissions: .ownerReadWrite
-        )
-        return try output.closeAfter { try body(input, output) }
-      }
-      try Disk.settle(part, at: target)
-      return result
-    } catch {
-      try? FileManager.default.removeItem(atPath: part)
-      if error is Failure { throw error }
-      throw Failure(
-        .state,
-        "cannot copy \(source) to \(target)",
-        why: "\(error)",
-        remedy: "check the path, its permissions and the free space"
-      )
-    }
-  }
-}
-
-extension FileDescriptor {
-  /// Reads `count` bytes, or fewer at the end of the file.
-  fileprivate func read(upTo count: Int) throws -> [UInt8] {
-    try [UInt8](unsafeUninitializedCapacity: count) { buffer, filled in
-      while filled < count {
-        let rest = UnsafeMutableRawBufferPointer(
-          rebasing: UnsafeMutableRawBufferPointer(buffer)[filled..<count]
-        )
-        let read = try read(into: rest)
-        if read == 0 { break }
-        filled += read
-      }
-    }
   }
 }
 

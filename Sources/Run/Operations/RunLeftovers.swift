@@ -34,7 +34,7 @@ package struct RunLeftovers: Sendable {
   package var summary: String? {
     guard !lostVolumes.isEmpty else { return ofSpec }
     let claims: String = lostVolumes.count == 1 ? "1 claim" : "\(lostVolumes.count) claims"
-    return "the data of \(claims) is missing, because a restore does not include volumes"
+    return "the data of \(claims) is missing, because the restore had no copy of it"
       + (ofSpec.map { "; \($0)" } ?? ": see above for what to do")
   }
 

@@ -198,7 +198,7 @@ class Lab:
     def back_up_and_restore(self) -> None:
         law = "a backup restores"
         backup, passphrase = str(self.site / "backup"), f"--passphrase-file={self.site / 'passphrase'}"
-        self.must("backup", "-o", backup, passphrase, law=law)
+        self.must("backup", "--without-volumes", "-o", backup, passphrase, law=law)
         self.kubectl("patch", "secret", "web", "-p", '{"stringData": {"word": "later"}}', law=law)
         self.must("restore", backup, passphrase, "--yes", law=law)
         word = self.kubectl("get", "secret", "web", "-o", "go-template={{.data.word | base64decode}}", law=law)

@@ -62,7 +62,7 @@ snapshots() {
 
 # save NAME makes a backup, and a copy of a snapshot.
 save() {
-  keep "$1" && run backup -o "$site/$1.backup" "$passphrase" && run etcd snapshot \
+  keep "$1" && run backup --without-volumes -o "$site/$1.backup" "$passphrase" && run etcd snapshot \
     && on node-3 sh -ec "mkdir -p $copies; cp -p \$(ls /var/lib/etcd-snapshots/etcd-*.db | tail -n 1) $copies/$1.db"
 }
 

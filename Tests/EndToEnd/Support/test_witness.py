@@ -176,6 +176,16 @@ class WitnessTests(unittest.TestCase):
         self.cluster.volume.clear()
         self.finds("writes are missing", "restore")
 
+    def test_volume_goes_back_to_its_backup(self) -> None:
+        saved = list(self.cluster.volume)
+        self.is_well("backup")
+        self.cluster.volume = list(saved)
+        self.finds("writes are missing", "restore file --without-volumes")
+        self.cluster.restart("db-0")
+        self.is_well("restore file")
+        self.cluster.volume.clear()
+        self.finds("writes are missing", "restore file")
+
     def test_reset_ends_all_containers(self) -> None:
         self.is_well("reset --dry-run")
         self.is_well("reset --host=c")

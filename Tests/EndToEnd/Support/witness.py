@@ -16,6 +16,8 @@ PODS, SECRETS, SECRET_SIZE = 4, 30, 1_000_000
 
 # These commands reach no cluster.
 OFFLINE = {"artifacts", "schema", "validate"}
+# With these, `backup` and `restore` leave volumes alone.
+KEEPING_VOLUMES = {"--without-volumes", "--dry-run", "--keys-only", "--undo", "--from"}
 
 # The names of the plans' steps, as the journal has them. These end the pods of the hosts that their run changes.
 ENDING_PODS = {"drain", "podsStay", "reboot", "discardState", "reset", "remove the hosts"}
@@ -95,7 +97,20 @@ class Witness:
         options = {word.partition("=")[0] for word in words}
         if words[0] == "reset" and not options & {"--host", "--dry-run"}:
             return self.end()
+        if words[0] in ("backup", "restore") and not options & KEEPING_VOLUMES:
+            self.note_volume(words[0])
         return self.examine()
+
+    def note_volume(self, command: str) -> None:
+        """A restore takes the volume back to the last backup, which has the writes of the check before it."""
+        record = json.loads(self.record.read_text())
+        if command == "backup":
+            record["saved"] = record["writes"]
+        elif "saved" in record:
+            kept = self.acknowledged.read_text().split()[: record["saved"]]
+            self.acknowledged.write_text("".join(f"{number}\n" for number in kept))
+            record["containers"] = {uid: each for uid, each in record["containers"].items() if each["name"] != "db-0"}
+        self.record.write_text(json.dumps(record))
 
     def note_lab(self, words: list[str]) -> None:
         """Excuses the containers of the hosts that the scenario itself stops."""
@@ -142,7 +157,8 @@ class Witness:
             raise Unwell("the log of db-0 lacks its last write")
         faults += self.unplanned_restarts(record, containers)
         self.cluster.patch(f"{NAMESPACE}/configmaps/pods", {"data": {"uids": " ".join(sorted(containers))}})
-        self.record.write_text(json.dumps(record | {"time": now, "containers": containers, "faulted": []}))
+        checked = {"time": now, "containers": containers, "faulted": [], "writes": len(acknowledged)}
+        self.record.write_text(json.dumps(record | checked))
         return faults
 
     def containers(self) -> dict[str, Tree]:

@@ -22,14 +22,17 @@ watch_witness() {
   python3 -B Tests/EndToEnd/Support/witness_lab.py write &
 }
 
-# save_witness NODE stops the client, and copies the volume as its user would. No backup contains volumes.
+# save_witness NODE stops the client, and copies the volume as its user would, for a backup without volumes.
 save_witness() {
   # A request may take 3 s.
   rm "$WITNESS/target.json" && sleep 4 && on "$1" tar -c -C "$witness_volume" . >"$WITNESS/volume.tar"
 }
 
-# move_witness NODE puts that copy on a host of the current topology, and follows the current state directory.
+# follow_witness makes the witness use the current topology and state directory.
+follow_witness() { export WITNESS_STATE="$stored" WITNESS_TOPOLOGY="$topology"; }
+
+# move_witness NODE puts the copy of save_witness on a host of the current topology.
 move_witness() {
-  export WITNESS_STATE="$stored" WITNESS_TOPOLOGY="$topology"
+  follow_witness
   on "$1" sh -ec 'mkdir -p "$0"; tar -x -p -C "$0"' "$witness_volume" <"$WITNESS/volume.tar"
 }

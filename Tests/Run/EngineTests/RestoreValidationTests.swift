@@ -119,7 +119,7 @@ import Values
         "from      the snapshot /s.db", "written   2026-12-30T00:54:50Z, 3 days ago",
         "release   Kubernetes v1.34.3", "content   401 objects in 2 MiB",
         "Secrets   their keys are here: key1",
-        "volumes   not included: the files in them stay as they are, and new hosts have none",
+        "volumes   the data has none",
       ]
     )
     #expect(validation.losses.map(\.name) == ["writes to the API", "namespace/new"])

@@ -22,7 +22,7 @@ import Values
     ("restore", .restore), ("undo", .undoRestore), ("recover", .recover),
     ("rotate-ca", .rotate(.authority(.etcd))), ("rotate-secrets", .rotate(.secrets)),
     ("expired", .replaceExpiredCAs), ("reissue", .reissue), ("revoke", .revoke),
-    ("defragment", .defragment), ("edit", .editState),
+    ("defragment", .defragment), ("volume", .changeVolumes), ("edit", .editState),
   ]
 
   enum Work: CaseIterable {
@@ -32,7 +32,7 @@ import Values
     /// The operations that finish the work, and those that it refuses.
     var answers: (continues: String, refuses: String) {
       let changes = "up renew members join reboot patch finish-patch"
-      let keys = "rotate-ca rotate-secrets expired reissue revoke defragment"
+      let keys = "rotate-ca rotate-secrets expired reissue revoke defragment volume"
       return switch self {
       case .up, .takeover: ("up", "patch")
       case .reboot: ("reboot", "patch")

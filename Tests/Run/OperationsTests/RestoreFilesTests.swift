@@ -85,7 +85,7 @@ import Values
   {
     try await Command.run("sh", "-c", "cd \(Shell.quote(scratch.path)) && \(change)")
     return try await RestoreFiles("\(scratch.path)/\(name)")
-      .unpack(into: directory, passphrase: Self.passphrase, needsData: needsData)
+      .unpack(into: directory, passphrase: Self.passphrase, needsData: needsData).kind
   }
 
   @Test(arguments: [("a.db", ":"), ("a.state", ":"), ("a.db", "mv a.db b && ln -s b a.db")])

@@ -11,9 +11,11 @@ import Values
 struct BackupCommand: ConsoleCommand {
   static let configuration = CommandConfiguration(
     commandName: "backup",
-    abstract: "Save etcd, the keys and the spec in one encrypted file.",
+    abstract: "Save etcd, the keys, the spec and local volumes in one encrypted file.",
     discussion: """
-      `kubewright restore` restores the cluster from it, even on new hosts. Keep the manifests \
+      `kubewright restore` restores the cluster from it, even on new hosts. The pods of a volume \
+      pause briefly. If a volume cannot be read, the rest is saved, and the exit code is 1. \
+      Keep the manifests \
       and charts that the spec names elsewhere. The file has the format of age, \
       so you can open it without Kubewright, outside git: age --decrypt FILE | tar --extract --gzip
       """
@@ -40,6 +42,9 @@ struct BackupCommand: ConsoleCommand {
     )
   )
   var keep: Int?
+
+  @Flag(help: "Leave out the data of volumes, and pause no pod.")
+  var withoutVolumes: Bool = false
 
   @OptionGroup var lock: LockOption
 
@@ -79,8 +84,11 @@ struct BackupCommand: ConsoleCommand {
       session in
       let name = "\(session.cluster.name)-\(Timestamp.now().basic).backup"
       let path = output.map { isDirectory ? "\($0)/\(name)" : $0 } ?? name
-      try await BackupOperation(session, spec: spec.path).run(to: path, passphrase: passphrase.new)
+      let missing: [Failure] = try await BackupOperation(session, spec: spec.path)
+        .run(to: path, withVolumes: !withoutVolumes, passphrase: passphrase.new)
       await console.out(path)
+      // Delete nothing then: an earlier backup may have the only copy of a volume.
+      guard missing.isEmpty else { throw Failures(missing) }
       guard let keep else { return }
       let directory = output ?? "."
       let files = try FileManager.default.contentsOfDirectory(atPath: directory)

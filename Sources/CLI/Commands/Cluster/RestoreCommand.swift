@@ -16,8 +16,9 @@ struct RestoreCommand: ConsoleCommand {
     discussion: """
       Works on the same hosts, and on new ones with other names and addresses: edit the spec \
       first. It validates the data while the cluster runs, shows a plan, and asks. Everything in \
-      the API that is newer than the data is lost. Pods on surviving hosts keep running. The \
-      files in volumes are not restored; if a claim's local volume is missing, the exit code is 1.
+      the API that is newer than the data is lost. A backup's volumes go back in time too: their \
+      pods restart, and their files are set aside. Other pods on surviving hosts keep running. If \
+      a claim's local volume is missing afterwards, the exit code is 1.
 
         kubewright restore my-cluster.backup   # also restores the spec and the keys
         kubewright restore etcd-DATE.db        # likewise, beside its etcd-DATE.state
@@ -57,6 +58,9 @@ struct RestoreCommand: ConsoleCommand {
 
   @Flag(help: "Restore only the state directory, and leave the hosts and their data alone.")
   var keysOnly = false
+
+  @Flag(help: "Leave the data of volumes as it is, even if the backup has it.")
+  var withoutVolumes: Bool = false
 
   @Flag(help: "Validate the data and show the plan, but change nothing.")
   var dryRun: Bool = false
@@ -108,9 +112,14 @@ struct RestoreCommand: ConsoleCommand {
     let files = try RestoreFiles(backup)
     let secret = try passphrase.existing()
     try await SecretDirectory.with(besideSpec: spec.path) { directory in
-      let kind = try await files.unpack(into: directory, passphrase: secret, needsData: !keysOnly)
+      let (kind, volumes) = try await files.unpack(
+        into: directory,
+        passphrase: secret,
+        needsData: !keysOnly
+      )
       func restoreBackup() async throws {
-        let input = try RestoreInput(backup: backup, unpackedIn: directory, kind: kind)
+        var input = try RestoreInput(backup: backup, unpackedIn: directory, kind: kind)
+        if !withoutVolumes { input.volumes = volumes }
         try await restore(input, in: directory, sharingWith: kind == .pair ? secret : nil, console)
       }
       if dryRun, access(spec.path, F_OK) != 0 {

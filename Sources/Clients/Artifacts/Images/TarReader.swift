@@ -1,17 +1,16 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import SystemPackage
+import Values
 
 /// Reads small files from a tar archive that may be damaged or malicious.
-///
-/// Source: POSIX.1-2017, pax, "ustar Interchange Format", and GNU tar's numbers in base 256.
 struct TarReader {
   /// Why a file cannot be read as a tar archive.
   struct Fault: Error, CustomStringConvertible {
     let description: String
   }
 
-  private static let blockSize = 512
+  private static let blockSize: Int = Tar.blockSize
   /// A limit far above the file count of real image archives, which have a few files per layer.
   private static let mostFiles = 100_000
 
@@ -34,15 +33,15 @@ struct TarReader {
           throw Fault(description: offset == 0 ? "it is not a tar archive" : "it is incomplete")
         }
         if header.allSatisfy({ $0 == 0 }) { return found }
-        guard isHeader(header), let size = number(header[124..<136]), size <= end - offset else {
+        guard let member = TarHeader(header), member.size <= end - offset else {
           throw Fault(description: "it is not a tar archive, or damaged at byte \(offset)")
         }
-        let name = Self.name(in: header)
+        let (name, size): (String, Int) = (member.name, member.size)
         offset += blockSize
         // Links, devices, directories and pipes have no content, whatever their size says.
-        if (0x31...0x36).contains(header[156]) { continue }
+        if (0x31...0x36).contains(member.type) { continue }
         if let wanted = names.first(where: { $0 == name || "./" + $0 == name }),
-          [0, 0x30].contains(header[156])
+          [0, 0x30].contains(member.type)
         {
           guard size <= limit else { throw Fault(description: "its \(wanted) is too large") }
           found[wanted] = try read(size, at: offset, of: descriptor)
@@ -68,35 +67,5 @@ struct TarReader {
         filled += read
       }
     }
-  }
-
-  /// Returns an entry's name, using the prefix field only in POSIX ustar headers.
-  ///
-  /// GNU tar, which has a different magic, stores times in that field.
-  private static func name(in header: [UInt8]) -> String {
-    let prefix = text(header[257..<263]) == "ustar" ? text(header[345..<500]) : ""
-    return (prefix.isEmpty ? "" : prefix + "/") + text(header[0..<100])
-  }
-
-  /// Whether the checksum is right; its own bytes count as spaces.
-  private static func isHeader(_ block: [UInt8]) -> Bool {
-    let sum = block.indices.reduce(0) { $0 + ((148..<156).contains($1) ? 0x20 : Int(block[$1])) }
-    return number(block[148..<156]) == sum
-  }
-
-  private static func number(_ field: ArraySlice<UInt8>) -> Int? {
-    if let first = field.first, first & 0x80 != 0 {
-      // Seven bytes are enough for every file size.
-      guard first == 0x80, field.dropFirst().dropLast(7).allSatisfy({ $0 == 0 }) else { return nil }
-      return field.suffix(7).reduce(0) { $0 << 8 | Int($1) }
-    }
-    let digits = text(field).drop { $0 == " " }.prefix { $0 != " " }
-    // Check the digits first, because `Int` would also accept a sign.
-    guard digits.utf8.allSatisfy({ (0x30...0x37).contains($0) }) else { return nil }
-    return digits.isEmpty ? 0 : Int(digits, radix: 8)
-  }
-
-  private static func text(_ field: ArraySlice<UInt8>) -> String {
-    String(decoding: field.prefix { $0 != 0 }, as: UTF8.self)
   }
 }

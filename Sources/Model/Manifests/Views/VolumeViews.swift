@@ -11,6 +11,9 @@ package struct ClaimView: KubernetesObject {
   /// The requested size: `2Gi`.
   package var size: String? { spec["resources"]?["requests"]?["storage"]?.string }
 
+  /// The volume that it has, or asks for.
+  package var volumeName: String? { spec["volumeName"]?.string }
+
   /// Whether pods on several nodes can use it at once.
   package var isShared: Bool {
     (spec["accessModes"]?.texts ?? []).contains { $0 == "ReadWriteMany" || $0 == "ReadOnlyMany" }

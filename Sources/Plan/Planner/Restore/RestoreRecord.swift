@@ -38,6 +38,8 @@ package struct RestoreRecord: Sendable, Equatable, Codable {
   package var snapshotRevision: Int?
   /// The hosts of the volumes whose missing paths the kubelets make again, by the volume's name.
   package var emptiedVolumes: [String: String]?
+  /// The volumes that hosts have received, until they are in place.
+  package var volumes: [VolumePlacement]?
 
   /// Begins a restore that replaces `clusters`.
   ///

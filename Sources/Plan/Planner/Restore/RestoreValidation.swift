@@ -14,6 +14,7 @@ package struct RestoreValidation: Sendable {
   private let release: KubernetesVersion?
   private let installed: KubernetesVersion?
   private let present: Set<String>?
+  package var volumes = VolumePlan()
 
   /// `recorded` is the release that used the data, if recorded; `installed` is the release of the
   /// hosts' API servers.
@@ -103,9 +104,14 @@ package struct RestoreValidation: Sendable {
       "content   \(data.objects.counting("object")) in \((data.sizeKiB + 1023) / 1024) MiB",
       "Secrets   "
         + (names.isEmpty ? "the data has no encrypted Secrets" : "their keys are here: \(names)"),
-      "volumes   not included: the files in them stay as they are, and new hosts have none",
     ]
-    return lines.map { TerminalText.escape($0) }
+    let kind: String = "persistentvolume/"
+    let own: [String] = data.names.filter { $0.hasPrefix(kind) }.map {
+      String($0.dropFirst(kind.count))
+    }
+    return (lines + volumes.sentences(among: own).map { "volumes   \($0)" }).map {
+      TerminalText.escape($0)
+    }
   }
 
   private static func age(_ seconds: Int64) -> String {

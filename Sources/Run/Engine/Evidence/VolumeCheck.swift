@@ -22,21 +22,15 @@ package struct VolumeCheck: Sendable {
   private let fleet: Fleet
   private let cluster: ClusterSpec
   private let limit: Duration
-  /// The workers' names, by the names of their nodes.
-  private let hosts: [String: String]
+  private let places: VolumeHosts
 
   /// A host's file systems must answer within `limit`.
   package init(_ stateReader: StateReader, _ clients: ClusterClients, limit: Duration) throws {
-    let facts: [String: HostFacts] = try stateReader.state.facts()
     reader = VolumeReader(clients: clients)
     fleet = stateReader.fleet
     cluster = stateReader.cluster
     self.limit = limit
-    hosts = Dictionary(
-      stateReader.cluster.hosts(with: .worker).map {
-        (facts[$0.name]?.nodeName ?? $0.name, $0.name)
-      }
-    ) { $1 }
+    places = try VolumeHosts(stateReader)
   }
 
   /// Checks all volumes, without asking the hosts in `silent`.
@@ -47,7 +41,11 @@ package struct VolumeCheck: Sendable {
   {
     var result = Result(volumes: try await boundVolumes())
     let missing: [String: String]
-    (missing, result.unknown) = try await missingPaths(result.volumes, without: silent, on: nodes)
+    (missing, result.unknown) = try await missingPaths(
+      result.volumes,
+      without: silent,
+      on: places.nodes(of:)
+    )
     func cause(_ volume: NodeVolume) -> LostVolume.Cause? {
       if hasLostNode(volume) { return .nodeGone }
       if let host = emptied[volume.name] { return .startedEmpty(host: host) }
@@ -68,8 +66,8 @@ package struct VolumeCheck: Sendable {
     ).filter(\.expectsPath)
     return try await missingPaths(volumes, without: []) { volume in
       // The pod of a lost node takes a volume without an affinity to any worker.
-      let moves: Bool = !volume.isPinned && volume.nodes.contains { hosts[$0] == nil }
-      return moves ? hosts.keys.sorted() : nodes(of: volume)
+      let moves: Bool = !volume.isPinned && volume.nodes.contains { places.host(of: $0) == nil }
+      return moves ? places.nodes.values.sorted() : places.nodes(of: volume)
     }.hosts
   }
 
@@ -79,14 +77,9 @@ package struct VolumeCheck: Sendable {
     return try await bound.filter(\.isPinned) + reader.addingPods(to: bound.filter { !$0.isPinned })
   }
 
-  /// A worker of the spec keeps its volumes without a Node object, because `up` registers it again.
-  private func nodes(of volume: NodeVolume) -> [String] {
-    volume.nodes.isEmpty ? volume.namedNodes.filter { hosts[$0] != nil } : volume.nodes
-  }
-
   /// On EKS, the nodes that are gone may never have been ours.
   private func hasLostNode(_ volume: NodeVolume) -> Bool {
-    cluster.manages(.allNodes) && volume.isPinned && nodes(of: volume).isEmpty
+    cluster.manages(.allNodes) && volume.isPinned && places.nodes(of: volume).isEmpty
       && (volume.path != nil || !volume.namedNodes.isEmpty)
   }
 
@@ -100,7 +93,7 @@ package struct VolumeCheck: Sendable {
     var wanted: [String: [String]] = [:]
     for volume in volumes {
       guard let path = volume.path else { continue }
-      for host in nodes(volume).compactMap({ hosts[$0] }) where !silent.contains(host) {
+      for host in nodes(volume).compactMap(places.host(of:)) where !silent.contains(host) {
         wanted[host, default: []].append(path)
       }
     }
@@ -120,11 +113,11 @@ package struct VolumeCheck: Sendable {
     let absent: [String: Set<String>] = answers.compactMapValues { try? $0.get() }
     var missing: [String: String] = [:]
     for volume in volumes {
-      let places: [String] = nodes(volume)
+      let own: [String] = nodes(volume)
       guard let path = volume.path,
-        places.allSatisfy({ hosts[$0].flatMap { absent[$0] }?.contains(path) == true })
+        own.allSatisfy({ places.host(of: $0).flatMap { absent[$0] }?.contains(path) == true })
       else { continue }
-      missing[volume.name] = places.first.flatMap { hosts[$0] }
+      missing[volume.name] = own.first.flatMap(places.host(of:))
     }
     return (missing, answers.failures())
   }

@@ -16,7 +16,12 @@ struct TarArchiver: Archiver {
   }
 
   func unpack(_ archive: String, into directory: String) async throws {
-    try await tar(["-xzf", archive, "--no-same-owner", "-C", directory])
+    try await tar(["-xf", archive, "--no-same-owner", "-C", directory])
+  }
+
+  /// Packs without compression, and with nothing after the two blocks that end an archive.
+  func packPlain(_ names: [String], in directory: String, to archive: String) async throws {
+    try await tar(["-b", "1", "-cf", archive, "-C", directory] + names)
   }
 
   private func tar(_ arguments: [String]) async throws {

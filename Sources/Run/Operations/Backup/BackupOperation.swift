@@ -21,20 +21,45 @@ package struct BackupOperation: Sendable {
     self.spec = spec
   }
 
+  /// Returns why volumes are missing from the file, which has everything else.
   /// - Throws: `Failure`: `invalidInput` for an EKS cluster, `unreachable` if no member of etcd works,
   ///   `state` if a file cannot be written.
-  package func run(to path: String, passphrase ask: () throws -> Sensitive) async throws {
+  package func run(to path: String, withVolumes: Bool, passphrase ask: () throws -> Sensitive)
+    async throws -> [Failure]
+  {
     guard session.cluster.manages(.servers) else {
       throw Failure(.invalidInput, "Amazon EKS stores and backs up the data of this cluster")
     }
     // Fail before the user types a passphrase; `withSnapshot` makes the check that counts.
     try await requireKeys(of: controlPlanes())
     let passphrase: Sensitive = try ask()
+    var failures: [Failure] = []
     try await SecretDirectory.with(besideSpec: spec) { directory in
-      try await withSnapshot(in: directory) {
-        try await Self($0, spec: spec).pack(directory, to: path, passphrase: passphrase)
+      try await withSnapshot(in: directory) { current in
+        func save(_ volumes: inout VolumeCopies) async throws {
+          try await Self(current, spec: spec).pack(directory, &volumes, to: path, passphrase)
+        }
+        guard withVolumes else {
+          var none = VolumeCopies(events: session.events)
+          return try await save(&none)
+        }
+        failures = try await VolumeCopies.with(
+          current,
+          admit: { try Self.requireRoom(for: $0, at: path) },
+          save
+        )
       }
     }
+    return failures
+  }
+
+  private static func requireRoom(for size: DataSize, at path: String) throws {
+    guard let free = Disk.freeSpace(beside: path), free < size else { return }
+    throw Failure(
+      .state,
+      "the volumes have \(size), and the disk of \(path) has \(free) free",
+      remedy: "name another place with --output, or leave them out with --without-volumes"
+    )
   }
 
   /// Writes an etcd snapshot into `directory`, and gives `save` a session whose keys decrypt it.
@@ -75,7 +100,12 @@ package struct BackupOperation: Sendable {
     try await session.stateReader.observer(for: .backUp).checkKeys(with: servers)
   }
 
-  private func pack(_ directory: String, to path: String, passphrase: Sensitive) async throws {
+  private func pack(
+    _ directory: String,
+    _ volumes: inout VolumeCopies,
+    to path: String,
+    _ passphrase: Sensitive
+  ) async throws {
     let applied: String? = try session.state.read().runningSpec()?.text
     let text: String = applied ?? session.specText ?? session.cluster.text
     let kept = SavedFiles(in: session.state.path, besideSpec: spec)
@@ -88,7 +118,7 @@ package struct BackupOperation: Sendable {
       await session.events(.note(warning))
     }
     await session.events(.phase("encrypt"))
-    try await ClusterBackup(path).pack(directory, session.state, passphrase: passphrase)
+    try await ClusterBackup(path).pack(directory, session.state, &volumes, passphrase: passphrase)
     // The state directory may be read-only.
     try? session.state.markBackup()
   }

@@ -1,21 +1,21 @@
 // SPDX-License-Identifier: Apache-2.0
 
-package import BackupFiles
+import BackupFiles
 package import Engine
 import Essentials
+import Planner
 import Platform
 package import Spec
 package import Values
 
-/// A file with everything needed to recreate a lost cluster: etcd's data, the state, and the spec.
+/// A file with everything needed to recreate a lost cluster: etcd, the state, the spec and volumes.
 ///
-/// It is a compressed tar archive, encrypted with a passphrase:
-/// `age --decrypt FILE | tar --extract --gzip`.
+/// `BackupWriter` describes its format.
 package struct ClusterBackup: Sendable {
-  package let file: EncryptedFile
+  private let path: String
 
   package init(_ path: String) {
-    file = EncryptedFile(path)
+    self.path = path
   }
 
   /// Only the simulation replaces it, because its clock does not wait for another process.
@@ -24,20 +24,51 @@ package struct ClusterBackup: Sendable {
   static let spec = "cluster.yaml"
   static let database = "etcd.db"
 
-  /// Packs `directory`, which has the spec and the database, with a copy of `state`.
-  func pack(_ directory: String, _ state: StateDirectory, passphrase: Sensitive) async throws {
-    let archive = try await Self.pack(state, and: Self.database, in: directory)
-    try file.write(archive, passphrase: passphrase)
+  /// Packs `directory`, which has the spec and the database, with a copy of `state` and `volumes`.
+  ///
+  /// The list of volumes comes first, so the file is begun again if a volume cannot be read.
+  func pack(
+    _ directory: String,
+    _ state: StateDirectory,
+    _ volumes: inout VolumeCopies,
+    passphrase: Sensitive
+  ) async throws {
+    let key = try EncryptedFile.Key(passphrase: passphrase)
+    let archive: String = "\(directory)/archive.tar"
+    let encoder = JSONEncoder()
+    encoder.outputFormatting = [.prettyPrinted, .sortedKeys, .withoutEscapingSlashes]
+    try state.export(into: directory)
+    while true {
+      let list: [UInt8] = Array(try encoder.encode(volumes.saved))
+      try AtomicFile.write(list, to: "\(directory)/\(BackupVolumes.listName)", isSynced: false)
+      let names: [String] = Self.names(
+        with: [Self.database, BackupVolumes.listName],
+        in: directory
+      )
+      try await TarArchiver().packPlain(names, in: directory, to: archive)
+      let writer = try BackupWriter(path, key: key, archive: archive)
+      if try await volumes.write(to: writer) { return try await writer.finish() }
+      await writer.abandon()
+    }
   }
 
-  /// Unpacks the backup into the new directory `directory`.
+  /// Unpacks the backup into the new directory `directory`, except for its volumes.
   /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or the file is damaged.
-  package func unpack(into directory: String, passphrase: Sensitive) async throws {
-    let archive = "\(directory)/backup.tar.gz"
-    try file.read(to: archive, passphrase: passphrase)
+  @discardableResult
+  package func unpack(into directory: String, passphrase: Sensitive) async throws -> BackupVolumes {
+    let archive: String = "\(directory)/backup.tar"
+    let reader = try BackupReader(path, passphrase: passphrase)
+    try await reader.readCluster(to: archive)
     try await Self.unpack(archive, into: directory)
     guard access("\(directory)/\(Self.spec)", F_OK) == 0 else {
-      throw Failure(.invalidInput, "\(file.path) has no \(Self.spec), so it is not a backup")
+      throw Failure(.invalidInput, "\(path) has no \(Self.spec), so it is not a backup")
+    }
+    return try BackupVolumes(file: path, key: reader.key, unpackedIn: directory)
+  }
+
+  private static func names(with others: [String], in directory: String) -> [String] {
+    ([StateDirectory.archiveName, spec] + others + [SavedFiles.name]).filter {
+      access("\(directory)/\($0)", F_OK) == 0
     }
   }
 
@@ -48,12 +79,9 @@ package struct ClusterBackup: Sendable {
   static func pack(_ state: StateDirectory, and name: String, in directory: String) async throws
     -> String
   {
-    let names: [String] = [spec, name, SavedFiles.name].filter {
-      access("\(directory)/\($0)", F_OK) == 0
-    }
     let archive = "\(directory)/archive.tar.gz"
     try state.export(into: directory)
-    try await archiver.pack([StateDirectory.archiveName] + names, in: directory, to: archive)
+    try await archiver.pack(names(with: [name], in: directory), in: directory, to: archive)
     return archive
   }
 

@@ -52,12 +52,17 @@ package struct RestoreFiles: Sendable {
   /// Fills the new directory `directory` with the contents of a backup.
   /// - Throws: `Failure` (`invalidInput`) if the passphrase is wrong, or a file is incomplete.
   package func unpack(into directory: String, passphrase: Sensitive, needsData: Bool) async throws
-    -> Kind
+    -> (kind: Kind, volumes: BackupVolumes)
   {
-    try await ClusterBackup(encrypted).unpack(into: directory, passphrase: passphrase)
+    let volumes: BackupVolumes =
+      try await ClusterBackup(encrypted).unpack(into: directory, passphrase: passphrase)
+    return (try completeData(in: directory, isNeeded: needsData), volumes)
+  }
+
+  private func completeData(in directory: String, isNeeded: Bool) throws -> Kind {
     let database: String = "\(directory)/\(ClusterBackup.database)"
     guard access(database, F_OK) != 0 else { return .backup }
-    guard needsData else { return .pair }
+    guard isNeeded else { return .pair }
     try Self.require(snapshot, remedy: "\(encrypted) has no data: download its snapshot too")
     guard try EtcdSnapshotFile(snapshot).digest() != nil else {
       throw Failure(

@@ -15,6 +15,8 @@ package struct RestoreInput: Sendable {
   private let directory: String?
   /// Whether the data and the keys come from one file, and so from one cluster.
   private(set) var cameWithKeys: Bool = false
+  /// nil if all volumes stay as they are.
+  package var volumes: BackupVolumes?
 
   /// The data of the member on `host`, or a snapshot in a file there.
   package init(host: String, snapshot: String?) {

@@ -11,7 +11,7 @@ import Verify
 /// Replaces a cluster's data, on the same hosts or on new ones: validate, confirm, prepare, switch,
 /// finish.
 ///
-/// Pods on surviving hosts keep running.
+/// Pods on surviving hosts keep running, unless their volumes are restored.
 package struct RestoreOperation: Sendable {
   private struct Proposal {
     let plan: ClusterPlan
@@ -41,7 +41,8 @@ package struct RestoreOperation: Sendable {
   /// Validates the data, passes the plan to `show`, and leaves nothing behind.
   package func dryRun(show: @escaping @Sendable (ClusterPlan) async -> Void) async throws {
     try await exclusively { operation in
-      _ = try await operation.propose(isDryRun: true) {
+      _ = try await operation.propose(isDryRun: true) { [input] in
+        try await input.volumes?.verify()
         await show($0)
         return false
       }
@@ -116,9 +117,15 @@ package struct RestoreOperation: Sendable {
     do {
       try input.installKeys(for: proposal.data, in: session)
       try await take(\.preparation, of: record)
+      if let backup = input.volumes, let placements = record.volumes {
+        try await volumeRestore.receive(placements, from: backup)
+      }
       try await take(\.switching, of: record)
     } catch {
-      if unfinished?.id != record.id { await proposal.validator.discard(withBinaries: false) }
+      if unfinished?.id != record.id {
+        await proposal.validator.discard(withBinaries: false)
+        await volumeRestore.discard(record.volumes ?? [])
+      }
       throw error
     }
     await session.events(.note("etcd's data is restored"))
@@ -151,7 +158,7 @@ package struct RestoreOperation: Sendable {
       let repeated: Failure? = last?.refusalToRepeat(from: input.source, with: data)
       // Allow a dry run, because validating the data is useful even after it has been restored.
       if let repeated, !isDryRun { throw repeated }
-      let validation = RestoreValidation(
+      var validation = RestoreValidation(
         of: input.source,
         data: data,
         keys: keys,
@@ -160,6 +167,14 @@ package struct RestoreOperation: Sendable {
         installed: try await observer.installedRelease(found),
         present: present
       )
+      var volumeWarnings: [String] = []
+      if let saved = input.volumes?.saved {
+        let fleet: Fleet = session.fleet.guarded(by: observedState)
+        (validation.volumes, volumeWarnings) =
+          try await VolumeRestore(stateReader: stateReader, fleet: fleet, events: session.events)
+          .plan(saved)
+      }
+      if !validation.volumes.placements.isEmpty { record.volumes = validation.volumes.placements }
       var plan: ClusterPlan = try Planner.plan(
         observedState,
         restoring: record,
@@ -174,6 +189,7 @@ package struct RestoreOperation: Sendable {
           """
         )
       }
+      plan.warnings += volumeWarnings
       plan.warnings += session.addresses.warnings + session.cluster.keptDefaultWarnings
       plan.warnings += session.stateReader.previous.members.map {
         "\($0.spec.name) is not in the spec, so the restore does not stop it: keep it off, or wipe it"
@@ -210,6 +226,7 @@ package struct RestoreOperation: Sendable {
     await session.events(.phase("finish the restore"))
     if verifies { try session.state.record(hasPendingChecks: true) }
     if record.phase != .started {
+      try await placeVolumes(of: record)
       try await noteEmptiedVolumes()
       if case .declined = try await apply(.startRestored, verifies: false) { return .declined }
       let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
@@ -234,13 +251,26 @@ package struct RestoreOperation: Sendable {
           .note(
             hasVolumes
               ? "the data is restored, and the restore of \(record.stamp) is complete"
-              : "the restore of \(record.stamp) has ended, and has not brought back any volume"
+              : "the restore of \(record.stamp) has ended, but volumes are missing"
           )
         )
       }
       await session.events(.note("members that had data keep it in \(record.previousData)"))
       return .applied(plan, checks: checks, left)
     }
+  }
+
+  private var volumeRestore: VolumeRestore { VolumeRestore(session) }
+
+  private func placeVolumes(of record: RestoreRecord) async throws {
+    guard let placements = record.volumes else { return }
+    if input.volumes == nil {
+      await volumeRestore.discard(placements)
+    } else {
+      try await volumeRestore.place(placements, stamp: record.stamp)
+    }
+    try session.state.update { $0.restore?.volumes = nil }
+    try await session.state.share()
   }
 
   private func volumeCheck() async throws -> VolumeCheck {

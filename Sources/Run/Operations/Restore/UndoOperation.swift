@@ -32,6 +32,7 @@ package struct UndoOperation: Sendable {
     let steps: [Step] = RestoreOrder(found.observedState, record).undoing
     let applier: Applier = Applier(found, session.stateReader, timeout: timeout)
     let wait: ProcedureStep = ProcedureStep("wait for the API", .reads) {
+      await VolumeRestore(session).discard(record.volumes ?? [])
       await session.events(.note("the previous data is restored, and the services start"))
       await session.events(
         .note("servers have their previous settings; correct the spec before `kubewright up`")

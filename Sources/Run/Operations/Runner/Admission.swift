@@ -25,7 +25,8 @@ extension OperationKind {
       case .up: .continues
       case .patch: .refused
       case .renew, .changeMembers, .join, .reboot, .finishPatch, .reset, .restore, .undoRestore,
-        .recover, .rotate, .replaceExpiredCAs, .reissue, .revoke, .defragment, .editState:
+        .recover, .rotate, .replaceExpiredCAs, .reissue, .revoke, .defragment, .changeVolumes,
+        .editState:
         .allowed
       }
     case .reboot:
@@ -33,7 +34,8 @@ extension OperationKind {
       case .reboot: .continues
       case .patch: .refused
       case .up, .renew, .changeMembers, .join, .finishPatch, .reset, .restore, .undoRestore,
-        .recover, .rotate, .replaceExpiredCAs, .reissue, .revoke, .defragment, .editState:
+        .recover, .rotate, .replaceExpiredCAs, .reissue, .revoke, .defragment, .changeVolumes,
+        .editState:
         .allowed
       }
     // Anything that starts a service would start it beside data that may be half replaced.
@@ -42,7 +44,7 @@ extension OperationKind {
       case .restore, .undoRestore: .continues
       case .reset, .editState: .allowed
       case .up, .renew, .changeMembers, .join, .reboot, .patch, .finishPatch, .recover, .rotate,
-        .replaceExpiredCAs, .reissue, .revoke, .defragment:
+        .replaceExpiredCAs, .reissue, .revoke, .defragment, .changeVolumes:
         .refused
       }
     case .restore(_, .dataIsBack), .restore(_, .started):
@@ -50,7 +52,7 @@ extension OperationKind {
       case .restore: .continues
       case .patch, .finishPatch: .refused
       case .up, .renew, .changeMembers, .join, .reboot, .reset, .undoRestore, .recover, .rotate,
-        .replaceExpiredCAs, .reissue, .revoke, .defragment, .editState:
+        .replaceExpiredCAs, .reissue, .revoke, .defragment, .changeVolumes, .editState:
         .allowed
       }
     // The keys may be incomplete. A restore is needed if etcd has lost its quorum too.
@@ -59,7 +61,7 @@ extension OperationKind {
       case .recover: .continues
       case .reset, .restore, .undoRestore, .editState: .allowed
       case .up, .renew, .changeMembers, .join, .reboot, .patch, .finishPatch, .rotate,
-        .replaceExpiredCAs, .reissue, .revoke, .defragment:
+        .replaceExpiredCAs, .reissue, .revoke, .defragment, .changeVolumes:
         .refused
       }
     case .recovery(hasAccess: true):
@@ -67,7 +69,7 @@ extension OperationKind {
       case .recover: .continues
       case .patch, .finishPatch, .rotate, .reissue, .revoke: .refused
       case .up, .renew, .changeMembers, .join, .reboot, .reset, .restore, .undoRestore,
-        .replaceExpiredCAs, .defragment, .editState:
+        .replaceExpiredCAs, .defragment, .changeVolumes, .editState:
         .allowed
       }
     // A stolen machine could join under another name, and get the new keys.
@@ -76,7 +78,7 @@ extension OperationKind {
       case .revoke: .continues
       case .join, .patch, .finishPatch, .rotate: .refused
       case .up, .renew, .changeMembers, .reboot, .reset, .restore, .undoRestore, .recover,
-        .replaceExpiredCAs, .reissue, .defragment, .editState:
+        .replaceExpiredCAs, .reissue, .defragment, .changeVolumes, .editState:
         .allowed
       }
     case .rotation(let key):
@@ -84,7 +86,7 @@ extension OperationKind {
       case .rotate(let own): own == key ? .continues : .allowed
       case .patch, .finishPatch: .refused
       case .up, .renew, .changeMembers, .join, .reboot, .reset, .restore, .undoRestore, .recover,
-        .replaceExpiredCAs, .reissue, .revoke, .defragment, .editState:
+        .replaceExpiredCAs, .reissue, .revoke, .defragment, .changeVolumes, .editState:
         .allowed
       }
     case .patch:
@@ -92,7 +94,7 @@ extension OperationKind {
       case .finishPatch: .continues
       case .patch: .refused
       case .up, .renew, .changeMembers, .join, .reboot, .reset, .restore, .undoRestore, .recover,
-        .rotate, .replaceExpiredCAs, .reissue, .revoke, .defragment, .editState:
+        .rotate, .replaceExpiredCAs, .reissue, .revoke, .defragment, .changeVolumes, .editState:
         .allowed
       }
     case .haltedPatch:
@@ -100,7 +102,7 @@ extension OperationKind {
       case .editState: .continues
       case .patch, .finishPatch: .refused
       case .up, .renew, .changeMembers, .join, .reboot, .reset, .restore, .undoRestore, .recover,
-        .rotate, .replaceExpiredCAs, .reissue, .revoke, .defragment:
+        .rotate, .replaceExpiredCAs, .reissue, .revoke, .defragment, .changeVolumes:
         .allowed
       }
     }

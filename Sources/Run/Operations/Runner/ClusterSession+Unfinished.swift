@@ -18,7 +18,8 @@ extension ClusterSession {
       let progress: UnfinishedOperation.RestoreProgress =
         switch restore.phase {
         case .stopped: .stopped
-        case .serving: .dataIsBack
+        // A kubelet would start pods without their data.
+        case .serving: restore.volumes == nil ? .dataIsBack : .stopped
         case .started, .ended: .started
         }
       found.append(.restore(command: restore.source.command, progress))

@@ -29,6 +29,8 @@ package enum OperationKind: Sendable, Hashable {
   case reissue
   case revoke
   case defragment
+  /// Restores or moves the volumes of claims.
+  case changeVolumes
   /// Changes only the state, such as `state share`.
   case editState
 
@@ -46,12 +48,13 @@ package enum OperationKind: Sendable, Hashable {
     case .rotate, .replaceExpiredCAs: "a rotation"
     case .revoke: "revoke"
     case .defragment: "etcd defragment"
+    case .changeVolumes: "volume"
     case .editState: "a change of the state"
     }
   }
 
   /// Whether it works from the spec that was applied last, which its command reads before the lock.
-  var followsAppliedSpec: Bool { [.renew, .reboot, .defragment].contains(self) }
+  var followsAppliedSpec: Bool { [.renew, .reboot, .defragment, .changeVolumes].contains(self) }
 
   /// The operation to which a run with this intent belongs.
   init(_ intent: Intent) {

@@ -3,9 +3,9 @@
 /// Writes reproducible POSIX ustar archives: sorted, with fixed times and owners.
 ///
 /// Source: POSIX.1-2017, pax, "ustar Interchange Format".
-enum Tar {
-  struct Entry: Sendable {
-    enum Content: Sendable {
+package enum Tar {
+  package struct Entry: Sendable {
+    package enum Content: Sendable {
       case file([UInt8])
       case directory
       /// A symbolic link to this path.
@@ -13,14 +13,23 @@ enum Tar {
     }
 
     /// Relative, without a leading or trailing slash; at most 100 bytes.
-    var path: String
+    package var path: String
     var mode: Int
     var content: Content
     /// Whether a binary has the file capability CAP_NET_BIND_SERVICE.
-    var bindsLowPorts = false
+    var bindsLowPorts: Bool
+
+    package init(path: String, mode: Int, content: Content, bindsLowPorts: Bool = false) {
+      self.path = path
+      self.mode = mode
+      self.content = content
+      self.bindsLowPorts = bindsLowPorts
+    }
   }
 
-  private static let blockSize = 512
+  package static let blockSize = 512
+  /// The two empty blocks that end an archive.
+  package static let end = [UInt8](repeating: 0, count: 2 * blockSize)
 
   /// The pax extended header record that grants CAP_NET_BIND_SERVICE; it begins with its own
   /// length.
@@ -32,7 +41,7 @@ enum Tar {
   }()
 
   /// Returns an archive of `entries`, sorted by path.
-  static func archive(_ entries: [Entry]) -> [UInt8] {
+  package static func archive(_ entries: [Entry]) -> [UInt8] {
     var archive: [UInt8] = []
     for entry in entries.sorted(by: { $0.path.utf8.lexicographicallyPrecedes($1.path.utf8) }) {
       if entry.bindsLowPorts {
@@ -45,11 +54,10 @@ enum Tar {
         archive += padding(after: bytes.count)
       }
     }
-    archive += [UInt8](repeating: 0, count: 2 * blockSize)
-    return archive
+    return archive + end
   }
 
-  private static func header(_ entry: Entry, fileType: String = "0") -> [UInt8] {
+  package static func header(_ entry: Entry, fileType: String = "0") -> [UInt8] {
     var block = [UInt8](repeating: 0, count: blockSize)
     func put(_ text: String, at offset: Int, length: Int) {
       let bytes = text.utf8.prefix(length)
@@ -89,7 +97,7 @@ enum Tar {
     return block
   }
 
-  private static func padding(after size: Int) -> [UInt8] {
+  package static func padding(after size: Int) -> [UInt8] {
     [UInt8](repeating: 0, count: (blockSize - size % blockSize) % blockSize)
   }
 }

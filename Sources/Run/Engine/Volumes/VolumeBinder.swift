@@ -1,0 +1,112 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import ClusterAPI
+package import Manifests
+import Values
+
+/// Binds a PersistentVolume to another node.
+///
+/// A volume's node affinity cannot change, so the binder deletes the object and creates it again.
+/// Meanwhile, no pod can start with the claim, and a ConfigMap keeps the object for any operator.
+package struct VolumeBinder: Sendable {
+  private let clients: ClusterClients
+
+  private static let volumes: String = "/api/v1/persistentvolumes"
+  private static let notes: String = "/api/v1/namespaces/kube-system/configmaps"
+  private static let hostLabel: String = "kubernetes.io/hostname"
+
+  package init(_ clients: ClusterClients) { self.clients = clients }
+
+  /// Returns the volume, and whether a `release` of it awaits its `bind`; nil if there is none.
+  package func find(_ name: String) async throws -> (volume: VolumeView, isReleased: Bool)? {
+    try await clients.withAnyAPI { api in
+      let live: VolumeView? = try await api.get(Self.path(name)).map(VolumeView.init)
+      let text: String? = try await api.get(Self.notePath(name))?["data"]?["volume"]?.string
+      guard let noted = text.flatMap({ JSONValue.parse(Array($0.utf8)) }).map(VolumeView.init),
+        live == nil || live?.uid == noted.uid
+      else { return live.map { ($0, false) } }
+      return (noted, true)
+    }
+  }
+
+  /// Deletes the object, but neither its data nor its claim.
+  package func release(_ volume: VolumeView) async throws {
+    let path: String = Self.path(volume.name)
+    let data: JSONValue = ["volume": .string(String(decoding: volume.json.encoded, as: UTF8.self))]
+    try await clients.withAnyAPI { api in
+      if try await api.get(Self.notePath(volume.name)) == nil {
+        let metadata: JSONValue = ["name": .string(Self.noteName(volume.name))]
+        try await api.create(["metadata": metadata, "data": data], in: Self.notes)
+      } else {
+        _ = try await api.merge(["data": data], into: Self.notePath(volume.name))
+      }
+      guard try await api.get(path) != nil else { return }
+      _ = try await api.merge(["spec": ["persistentVolumeReclaimPolicy": "Retain"]], into: path)
+      try await api.delete(path)
+      guard try await api.get(path) != nil else { return }
+      _ = try await api.merge(["metadata": ["finalizers": .null]], into: path)
+    }
+  }
+
+  /// Creates a released volume again: for `node`, or as it was.
+  package func bind(_ volume: VolumeView, to node: String?) async throws {
+    try await clients.withAnyAPI { api in
+      var label: String?
+      if let node {
+        let found: JSONValue? = try await api.get("/api/v1/nodes/\(node.percentEncoded)")
+        label = found.flatMap { NodeView($0).label(Self.hostLabel) } ?? node
+      }
+      try await api.create(Self.object(volume, node: node, label: label), in: Self.volumes)
+      try await api.delete(Self.notePath(volume.name))
+      guard let node, let claim = volume.claim else { return }
+      let path: String = Self.claimPath(namespace: claim.namespace, name: claim.name)
+      let key: String = "volume.kubernetes.io/selected-node"
+      guard try await api.get(path).flatMap({ ClaimView($0).annotation(key) }) != nil else {
+        return
+      }
+      _ = try await api.merge(
+        ["metadata": ["annotations": .ordered([(key, .string(node))])]],
+        into: path
+      )
+    }
+  }
+
+  /// Binds the volume with this name to `node`, if it exists; it can be repeated.
+  package func move(_ name: String, to node: String) async throws {
+    guard let found = try await find(name) else { return }
+    try await release(found.volume)
+    try await bind(found.volume, to: node)
+  }
+
+  /// Returns what a user has written of the volume, with the node that has the hostname `label`.
+  static func object(_ volume: VolumeView, node: String?, label: String?) -> JSONValue {
+    var spec: [String: JSONValue] = volume.spec.object
+    var annotations: [String: JSONValue] = volume.metadata["annotations"]?.object ?? [:]
+    if let node, let label {
+      let host: JSONValue = [
+        "key": .string(hostLabel), "operator": "In", "values": .strings([label]),
+      ]
+      spec["nodeAffinity"] = ["required": ["nodeSelectorTerms": [["matchExpressions": [host]]]]]
+      // local-path-provisioner deletes the data on the node that this names.
+      let key: String = "local.path.provisioner/selected-node"
+      if annotations[key] != nil { annotations[key] = .string(node) }
+    }
+    var metadata: [String: JSONValue] = volume.metadata.object.filter {
+      ["name", "labels", "finalizers", "ownerReferences", "managedFields"].contains($0.key)
+    }
+    metadata["annotations"] = .object(annotations)
+    return ["metadata": .object(metadata), "spec": .object(spec)]
+  }
+
+  package static func claimPath(namespace: String, name: String) -> String {
+    "/api/v1/namespaces/\(namespace.percentEncoded)/persistentvolumeclaims/\(name.percentEncoded)"
+  }
+
+  private static func path(_ name: String) -> String { "\(volumes)/\(name.percentEncoded)" }
+
+  private static func noteName(_ name: String) -> String {
+    "kubewright-volume-\(Digest(of: name).short)"
+  }
+
+  private static func notePath(_ name: String) -> String { "\(notes)/\(noteName(name))" }
+}
