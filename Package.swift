@@ -461,7 +461,7 @@ let package = Package(
         "Essentials", "Values", "Spec", "Facts", "PKI", "Artifacts", "BackupFiles", "Transport",
         "Engine",
         "Operations", "Components", "Planner", "TestSupport", "TestTraits", "Conversion",
-        "Platform", "Findings",
+        "Platform", "Findings", "Manifests",
       ]
     ),
     .testTarget(

@@ -55,11 +55,14 @@ package struct ClusterReport: Sendable {
   /// The end of life of the release, and a newer patch.
   package var releaseNotes: [String] = []
   package var findings: [Finding] = []
+  package var volumes = VolumeSurvey()
 
   /// The problems that need attention.
   package var problems: [String] {
-    findings.map(\.title)
-      + (difference == nil ? [] : ["The cluster differs from its spec."])
-      + hosts.compactMap(\.rebootNote) + releaseNotes
+    let drift: [String] = difference == nil ? [] : ["The cluster differs from its spec."]
+    let parts: [[String]] = [
+      findings.map(\.title), volumes.problems, drift, hosts.compactMap(\.rebootNote), releaseNotes,
+    ]
+    return parts.flatMap(\.self)
   }
 }

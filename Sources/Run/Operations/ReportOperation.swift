@@ -4,6 +4,7 @@ import Catalog
 import Components
 import Engine
 import Essentials
+import Findings
 import Planner
 import Resources
 import Spec
@@ -23,7 +24,7 @@ package struct ReportOperation: Sendable {
     let certificates = cluster.manages(.keys) ? try await CertificatesOperation(session).run() : []
     let network = cluster.network
     let status = StatusOperation(session)
-    let (hosts, findings) = try await status.run()
+    let (hosts, findings, lost) = try await status.diagnose()
     return ClusterReport(
       name: cluster.name,
       version: cluster.kubernetes.version.description,
@@ -37,7 +38,12 @@ package struct ReportOperation: Sendable {
       runs: Self.runs(Journal.recent(in: session.state.path)),
       cisChecks: try await VerifyOperation(session).cisChecks(),
       releaseNotes: await status.release(hosts)?.notes(at: .now()) ?? [],
-      findings: findings
+      findings: findings,
+      volumes: try await VolumeSurvey.read(
+        in: session,
+        lost: Set(lost.map(\.volume.name)),
+        without: Set(hosts.filter { $0.fault != nil }.map(\.name))
+      )
     )
   }
 

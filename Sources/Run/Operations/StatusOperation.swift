@@ -21,6 +21,12 @@ package struct StatusOperation: Sendable {
 
   /// Returns the hosts in the order of the spec, and what is wrong.
   package func run() async throws -> (hosts: [HostStatus], findings: [Finding]) {
+    let found = try await diagnose()
+    return (found.hosts, found.findings)
+  }
+
+  /// Like `run`, but also returns the lost volumes, whose findings another finding may hide.
+  func diagnose() async throws -> (hosts: [HostStatus], findings: [Finding], lost: [LostVolume]) {
     async let activity: Activity = session.activity()
     let found = try await read()
     let nodes: [String: NodeStatus] = found.nodes
@@ -42,7 +48,7 @@ package struct StatusOperation: Sendable {
     for index in hosts.indices where !evidence.unchecked.isEmpty {
       hosts[index].unchecked = evidence.unchecked.map { TerminalText.escape($0) }
     }
-    return (hosts, findings)
+    return (hosts, findings, evidence.lostVolumes)
   }
 
   /// Reads only what `RecoveryReadiness` needs; nil if it does not apply, or cannot be read.

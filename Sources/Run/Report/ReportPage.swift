@@ -26,7 +26,7 @@ package struct ReportPage {
     \(String(decoding: PackageResources.report_css, as: UTF8.self))</style>
     </head>
     <body>
-    \([head, findings, safety, map, hosts, difference, runs, certificates, benchmark].joined().joined(separator: "\n"))
+    \([head, findings, safety, map, hosts, volumes, difference, runs, certificates, benchmark].joined().joined(separator: "\n"))
     </body>
     </html>
 
@@ -140,6 +140,26 @@ package struct ReportPage {
           mark(host.problem ?? "works", isGood: host.isHealthy),
           text(host.node?.kubeletVersion ?? ""), text(host.node?.runtime ?? ""),
         ]
+      }
+    )
+  }
+
+  private var volumes: [String] {
+    func plain(_ words: [String]) -> String {
+      text(TerminalText.escape(words.joined(separator: ", ")))
+    }
+    return section(
+      "Volumes",
+      ["Claim", "Pods", "Host", "Size", "Last copy"],
+      report.volumes.rows.map { (row: VolumeSurvey.Row) -> [String] in
+        let state: [String] =
+          switch row.state {
+          case .measured(let size, let saved): ["\(size)", saved?.description ?? "never"]
+          case .unavailable: [mark("unavailable", isGood: false), "unknown"]
+          case .notSaved(let reason): ["", plain(["not saved: \(reason)"])]
+          case .unknown(let reason): [plain(["unknown: \(reason)"]), "unknown"]
+          }
+        return [plain([row.claim]), plain(row.pods), plain(row.hosts)] + state
       }
     )
   }

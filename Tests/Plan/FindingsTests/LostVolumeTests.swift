@@ -46,12 +46,38 @@ struct LostVolumeTests {
     #expect(findings.first?.evidence == [reason, "used by the pod shop/db-0"])
   }
 
+  @Test(arguments: [
+    (LostVolume.Cause.nodeGone, "--from FILE --to HOST"), (.pathMissing(host: "b"), "--from FILE"),
+    (.startedEmpty(host: "b"), "--from FILE"), (.released, "--to HOST"),
+  ])
+  func theFirstRemedyIsTheCommand(cause: LostVolume.Cause, options: String) throws {
+    let findings = Self.evidence(LostVolume(try Self.volume(), cause)).findings
+    let remedies: [String] = findings.flatMap(\.remedies)
+    #expect(findings.isBroken)
+    #expect(remedies.first?.contains("`kubewright volume shop/data \(options)`") == true)
+    #expect(remedies.contains { $0.contains("delete pvc") } == (cause != .released))
+  }
+
+  @Test func noRemedyHasACommandThatWouldRefuse() throws {
+    let driven = LostVolume(try Self.volume(["csi": ["driver": "x"]]), .nodeGone)
+    let local = LostVolume(try Self.volume(), .pathMissing(host: "b"))
+    for finding in [driven.finding(), local.finding(isManaged: false)] {
+      #expect(!finding.description.contains("kubewright volume"))
+    }
+  }
+
+  @Test(arguments: ["a;b", "a` `id", "a --yes", "a\n  b", "a\n", ""])
+  func aHostileClaimIsNoPartOfTheCommand(name: String) throws {
+    let command: String = try Self.volume(claim: .string(name)).command("--to HOST")
+    #expect(command == "`kubewright volume NAMESPACE/NAME --to HOST`")
+  }
+
   @Test func aHostileVolumeStaysText() throws {
     let volume = try Self.volume(["local": ["path": "/x\n\u{1B}[2J`id`"]], claim: "a;b")
     let lost = LostVolume(volume, .pathMissing(host: "b"))
-    #expect(lost.finding.evidence.count == 2 && !"\(lost.failure)".contains("\u{1B}"))
-    #expect(lost.finding.remedies.last?.contains("delete pvc 'a;b' ") == true)
-    #expect(!lost.finding.remedies.contains { $0.contains("/x") })
+    #expect(lost.finding().evidence.count == 2 && !"\(lost.failure)".contains("\u{1B}"))
+    #expect(lost.finding().remedies.last?.contains("delete pvc 'a;b' ") == true)
+    #expect(!lost.finding().remedies.contains { $0.contains("/x") })
   }
 
   @Test(arguments: [("Directory", true), ("DirectoryOrCreate", false), ("", false)])

@@ -2,6 +2,7 @@
 
 import Report
 import Testing
+import Values
 
 @testable import Findings
 @testable import Operations
@@ -127,6 +128,34 @@ import Testing
     #expect(page.contains("\"Evidence\">\(html)</td>"))
     #expect(page.contains("\"Remedies\">\(html)</td>"))
     #expect(page.contains("<pre>\(html)</pre>"))
+  }
+
+  @Test func volumesAreListedAsText() {
+    var report = report()
+    let size = DataSize(kibibytes: 2048)
+    report.volumes.rows = [
+      .init(claim: "shop/db", pods: ["db-0"], hosts: ["a"], state: .measured(size, saved: nil)),
+      .init(claim: "shop/log", state: .measured(size, saved: Timestamp(seconds: 60))),
+      .init(claim: "<i>", pods: ["<i>"], hosts: ["<i>"], state: .notSaved("`<i>`")),
+      .init(claim: "shop/slow", state: .unknown("<i>")),
+    ]
+    let page: String = ReportPage(report).html
+    let cells: [String] = [
+      "shop/db", "db-0", "2 MiB", "never", "1970-01-01T00:01:00Z", "not saved: `&lt;i&gt;`",
+      "unknown: &lt;i&gt;",
+    ]
+    for cell in cells { #expect(page.contains(">\(cell)</td>")) }
+    #expect(!page.contains("<i>") && page.contains("Everything works"))
+  }
+
+  @Test(arguments: [
+    VolumeSurvey(rows: [.init(claim: "shop/db", state: .unavailable)]),
+    VolumeSurvey(fault: "HTTP 500"),
+  ])
+  func aVolumeThatMayBeLostIsNotGreen(volumes: VolumeSurvey) {
+    var report = report()
+    report.volumes = volumes
+    #expect(!ReportPage(report).html.contains("Everything works"))
   }
 
   @Test func codeDoesNotSpanLines() {

@@ -24,6 +24,8 @@ package struct NodeVolume: Sendable, Equatable {
   package let claimName: String
   /// False once the claim is deleted, although the data may remain.
   package let isBound: Bool
+  /// Whether a move has deleted the object, or is about to, and has not created it again.
+  package let isReleased: Bool
   /// The directory, file or device on the node; nil if a driver provides the volume.
   package let path: String?
   /// Whether a pod that starts without the path gets an empty one, instead of an error.
@@ -37,13 +39,14 @@ package struct NodeVolume: Sendable, Equatable {
   private let terms: [JSONValue]
 
   /// Returns nil if the volume has no claim, or neither a path nor a required node affinity.
-  package init?(_ volume: VolumeView, among nodes: [NodeView]) {
+  package init?(_ volume: VolumeView, among nodes: [NodeView], isReleased: Bool = false) {
     let terms: [JSONValue] = volume.nodeTerms
     guard let claim = volume.claim, volume.path != nil || !terms.isEmpty else { return nil }
     name = volume.name
     namespace = claim.namespace
     claimName = claim.name
-    isBound = volume.isBound
+    isBound = volume.isBound || isReleased
+    self.isReleased = isReleased
     path = volume.path
     isMadeOnDemand = volume.isMadeOnDemand
     isProvisioned = volume.provisioner != nil
@@ -53,6 +56,14 @@ package struct NodeVolume: Sendable, Equatable {
 
   /// `NAMESPACE/NAME`.
   package var claim: String { "\(namespace)/\(claimName)" }
+
+  /// Returns the command that restores or moves the volume, in backticks.
+  ///
+  /// A name that no claim can have could be an option or end the command, so it is left out.
+  package func command(_ options: String) -> String {
+    let isName: Bool = claim.wholeMatch(of: #/[a-z0-9][a-z0-9-]*/[a-z0-9][a-z0-9.-]*/#) != nil
+    return "`kubewright volume \(isName ? claim : "NAMESPACE/NAME") \(options)`"
+  }
 
   /// Whether the volume has a node affinity; without one, its data is wherever its pods run.
   package var isPinned: Bool { !terms.isEmpty }

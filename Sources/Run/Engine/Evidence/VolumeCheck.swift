@@ -47,12 +47,15 @@ package struct VolumeCheck: Sendable {
       on: places.nodes(of:)
     )
     func cause(_ volume: NodeVolume) -> LostVolume.Cause? {
+      if volume.isReleased { return .released }
       if hasLostNode(volume) { return .nodeGone }
       if let host = emptied[volume.name] { return .startedEmpty(host: host) }
       return missing[volume.name].map { .pathMissing(host: $0) }
     }
     result.lost = try await reader.addingPods(to: result.volumes.filter { cause($0) != nil })
-      .filter { $0.expectsPath || missing[$0.name] == nil || emptied[$0.name] != nil }
+      .filter {
+        $0.isReleased || $0.expectsPath || missing[$0.name] == nil || emptied[$0.name] != nil
+      }
       .compactMap { volume in cause(volume).map { LostVolume(volume, $0) } }
     return result
   }

@@ -2,12 +2,13 @@
 
 import Catalog
 import ClusterAPI
+import Findings
 import Manifests
 import Values
 
 /// The effect on pods of draining their nodes one after the other.
 struct DrainImpact: Sendable, Equatable {
-  /// The pods that are evicted, by node.
+  /// The pods that are evicted and can start on another node, by node.
   private(set) var leaving: [String: [NodePod]] = [:]
   private(set) var warnings: [String] = []
 
@@ -15,8 +16,7 @@ struct DrainImpact: Sendable, Equatable {
   ///
   /// `room` and `taints` are the capacity and taints of the remaining nodes; `room` is nil if new
   /// nodes will join. `blocked` maps pods whose disruption budget forbids eviction now to the
-  /// reason. `cordoned` names the nodes that stay cordoned, and `bound` the PVCs whose volumes are
-  /// only on those nodes.
+  /// reason. `cordoned` names the nodes that stay cordoned.
   init(
     of nodes: [String],
     ending: Set<String> = [],
@@ -25,16 +25,26 @@ struct DrainImpact: Sendable, Equatable {
     room: [String: NodeResources]?,
     taints: [String: Set<String>] = [:],
     cordoned: Set<String> = [],
-    bound: Set<String> = [],
+    volumes: [NodeVolume] = [],
     blocked: [String: String]
   ) {
     let byNode = Dictionary(grouping: pods, by: \.node)
+    let bound: Set<String> = volumes.claims(onlyOn: cordoned)
     func remains(_ pod: NodePod) -> Bool {
       pod.moves && !isReboot && cordoned.contains(pod.node) && pod.needsNode(bound)
     }
-    leaving = byNode.filter { nodes.contains($0.key) }.mapValues {
-      $0.filter { $0.moves && !remains($0) }
+    var evicted: [NodePod] = []
+    var stopping: [NodePod] = []
+    for (node, own) in byNode where nodes.contains(node) {
+      // The other nodes that are drained come back, unless they leave the cluster.
+      let pinned: Set<String> = volumes.claims(onlyOn: ending.union([node]))
+      let going: [NodePod] = own.filter { $0.moves && !remains($0) }
+      evicted += going
+      stopping += going.filter { $0.needsNode(pinned) }
+      leaving[node] = going.filter { !$0.needsNode(pinned) }
     }
+    warn(stop: "until their node is back", stopping.filter { !ending.contains($0.node) })
+    warn(stop: "and stay Pending", stopping.filter { ending.contains($0.node) })
     if !cordoned.isEmpty {
       warnings.append(
         """
@@ -48,7 +58,6 @@ struct DrainImpact: Sendable, Equatable {
       "need their cordoned node, so they stay there and may restart",
       pods.filter(remains).map(\.title)
     )
-    let moving = leaving.values.flatMap(\.self)
     let alone = nodes.flatMap { byNode[$0] ?? [] }
       .filter { !$0.isFinished && !$0.isBound && !$0.hasController }
     warn(
@@ -63,12 +72,12 @@ struct DrainImpact: Sendable, Equatable {
     )
     warn(
       "belong to Jobs, which fail permanently if their backoffLimit is used up",
-      moving.filter { $0.controller?.kind == "Job" }.map(\.title)
+      evicted.filter { $0.controller?.kind == "Job" }.map(\.title)
     )
-    warn("lose the data in their emptyDir volumes", moving.filter(\.hasLocalData).map(\.title))
+    warn("lose the data in their emptyDir volumes", evicted.filter(\.hasLocalData).map(\.title))
     warn(
       "cannot be evicted now, and the drain waits for them unless --tolerate names their workload",
-      moving.compactMap { pod in blocked[pod.title].map { "\(pod.title) (\($0))" } }
+      evicted.compactMap { pod in blocked[pod.title].map { "\(pod.title) (\($0))" } }
     )
     guard var free = room else { return }
     for pod in pods where !pod.isFinished {
@@ -90,6 +99,15 @@ struct DrainImpact: Sendable, Equatable {
           + (ending.isSuperset(of: tight) ? "" : " until their node is back")
       )
     }
+  }
+
+  /// Names all of the pods, because each may be an outage.
+  private mutating func warn(stop duration: String, _ pods: [NodePod]) {
+    guard !pods.isEmpty else { return }
+    let names: String = pods.map(\.title).sorted().joined(separator: ", ")
+    warnings.append(
+      "these pods cannot move, because of a local volume or a nodeSelector, so they stop \(duration): \(names)"
+    )
   }
 
   private mutating func warn(_ what: String, _ pods: [String]) {
@@ -145,7 +163,7 @@ extension ClusterClients {
           uniquingKeysWith: { first, _ in first }
         ),
         cordoned: cordoned,
-        bound: try await VolumeReader(clients: self).claims(boundTo: cordoned),
+        volumes: try await VolumeReader(clients: self).visibleVolumes(),
         blocked: blocked
       )
     }

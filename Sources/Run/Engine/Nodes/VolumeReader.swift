@@ -10,17 +10,25 @@ import Values
 struct VolumeReader: Sendable {
   let clients: ClusterClients
 
-  /// Returns them without their pods; it costs one request if there are none.
+  /// Returns them without their pods; it costs two requests if there are none.
+  ///
+  /// A volume whose move has not finished appears as it was before the move.
   func volumes() async throws -> [NodeVolume] {
     try await clients.withAnyAPI { api in
       let objects: [VolumeView] = try await api.skim("/api/v1/persistentvolumes") {
         NodeVolume(VolumeView($0), among: []) == nil ? nil : VolumeView($0)
       }.compactMap(\.self)
-      guard !objects.isEmpty else { return [] }
+      // Nothing moves volumes on EKS, where the operator may not see kube-system.
+      let released: [VolumeView] =
+        clients.eks == nil ? try await VolumeBinder.released(among: objects, api) : []
+      guard !objects.isEmpty || !released.isEmpty else { return [] }
       let nodes: [NodeView] = try await api.skim("/api/v1/nodes") {
         NodeView(["metadata": NodeView($0).metadata])
       }
-      return objects.compactMap { NodeVolume($0, among: nodes) }
+      let names: Set<String> = Set(released.map(\.name))
+      let others: [VolumeView] = objects.filter { !names.contains($0.name) }
+      return others.compactMap { NodeVolume($0, among: nodes) }
+        + released.compactMap { NodeVolume($0, among: nodes, isReleased: true) }
     }
   }
 
@@ -49,13 +57,24 @@ struct VolumeReader: Sendable {
   }
 
   /// Returns a loss for each volume that only the `leaving` nodes can serve.
-  func losses(without leaving: Set<String>) async throws -> [Loss] {
+  ///
+  /// `ready` are the nodes that work. `canMove` says whether `kubewright volume` has a host to use.
+  func losses(without leaving: Set<String>, ready: Set<String>, canMove: Bool) async throws
+    -> [Loss]
+  {
     try await volumes(onlyOn: leaving).map { volume in
-      Loss(
+      let rescue: String =
+        ready.isDisjoint(with: volume.nodes)
+        ? "; to restore it from a backup, run \(volume.command("--from FILE --to HOST"))"
+        : "; to keep it, first run \(volume.command("--to HOST"))"
+      let place: String? = volume.path.map {
+        ", from \($0)" + (canMove && volume.isBound ? rescue : "")
+      }
+      return Loss(
         .strandedVolume,
         "persistentvolume/\(volume.name)",
         detail: "only \(NameList.of(volume.nodes)) can serve the claim \(volume.claim)"
-          + (volume.path.map { ", from \($0)" } ?? "")
+          + (place ?? "")
       )
     }
   }
@@ -64,11 +83,23 @@ struct VolumeReader: Sendable {
   ///
   /// The result is empty if access is denied, as it may be on EKS.
   func claims(boundTo nodes: Set<String>) async throws -> Set<String> {
+    nodes.isEmpty ? [] : try await visibleVolumes().claims(onlyOn: nodes)
+  }
+
+  /// Like `volumes`, but returns none if access is denied.
+  func visibleVolumes() async throws -> [NodeVolume] {
     do {
-      return Set(try await volumes(onlyOn: nodes).map(\.claim))
+      return try await volumes()
     } catch let failure as Failure where failure.kind.isAccessDenied {
       return []
     }
+  }
+}
+
+extension [NodeVolume] {
+  /// Returns the claims of the volumes that only these nodes can serve.
+  func claims(onlyOn nodes: Set<String>) -> Set<String> {
+    Set(filter { $0.isOnly(on: nodes) }.map(\.claim))
   }
 }
 

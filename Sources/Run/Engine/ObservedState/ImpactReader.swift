@@ -73,8 +73,13 @@ struct ImpactReader {
   {
     guard var moves = observedState.moves, moves.nodes != nil else { return observedState }
     var warnings: [String] = []
+    let staying = observedState.names(with: .worker).map(observedState.nodeName)
     do {
-      moves.strandedVolumes = try await VolumeReader(clients: clients).losses(without: Set(leaving))
+      moves.strandedVolumes = try await VolumeReader(clients: clients).losses(
+        without: Set(leaving),
+        ready: Set((moves.nodes ?? []).filter(\.isReady).map(\.name)),
+        canMove: observedState.cluster.manages(.servers) && !Set(staying).isSubset(of: leaving)
+      )
     } catch let failure as Failure where failure.kind.isAccessDenied {
       warnings.append("no permission to list volumes, so stranded local volumes go undetected")
     }
@@ -83,7 +88,6 @@ struct ImpactReader {
       DrainSteps(observedState).forecast(observedState.disrupted, at: release)
       + Removal(observedState).drains
     let nodes = steps.drained.map(observedState.nodeName).distinct
-    let staying = observedState.names(with: .worker).map(observedState.nodeName)
     let pods = try await unlessDown {
       try await clients.podMoves(of: nodes, ending: Set(leaving), to: staying)
     }

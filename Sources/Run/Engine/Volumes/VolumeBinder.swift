@@ -13,6 +13,7 @@ package struct VolumeBinder: Sendable {
 
   private static let volumes: String = "/api/v1/persistentvolumes"
   private static let notes: String = "/api/v1/namespaces/kube-system/configmaps"
+  private static let noteLabel: String = "kubewright.io/released-volume"
   private static let hostLabel: String = "kubernetes.io/hostname"
 
   package init(_ clients: ClusterClients) { self.clients = clients }
@@ -21,12 +22,41 @@ package struct VolumeBinder: Sendable {
   package func find(_ name: String) async throws -> (volume: VolumeView, isReleased: Bool)? {
     try await clients.withAnyAPI { api in
       let live: VolumeView? = try await api.get(Self.path(name)).map(VolumeView.init)
-      let text: String? = try await api.get(Self.notePath(name))?["data"]?["volume"]?.string
-      guard let noted = text.flatMap({ JSONValue.parse(Array($0.utf8)) }).map(VolumeView.init),
-        live == nil || live?.uid == noted.uid
+      guard let noted = try await api.get(Self.notePath(name)).flatMap(Self.volume(inNote:)),
+        Self.awaitsBind(noted, live: live)
       else { return live.map { ($0, false) } }
       return (noted, true)
     }
+  }
+
+  /// Returns the volumes whose `release` awaits its `bind`, unless their claims are gone.
+  ///
+  /// It costs one request if there are none.
+  static func released(among live: [VolumeView], _ api: KubernetesAPI) async throws -> [VolumeView]
+  {
+    let selector: String = "\(noteLabel)=true".percentEncoded
+    let noted: [VolumeView?] = try await api.skim(
+      "\(notes)?labelSelector=\(selector)",
+      volume(inNote:)
+    )
+    var found: [VolumeView] = []
+    for volume in noted.compactMap(\.self) {
+      guard awaitsBind(volume, live: live.first { $0.name == volume.name }),
+        let claim = volume.claim,
+        let object = try await api.get(claimPath(namespace: claim.namespace, name: claim.name)),
+        ClaimView(object).uid == claim.uid
+      else { continue }
+      found.append(volume)
+    }
+    return found
+  }
+
+  private static func volume(inNote note: JSONValue) -> VolumeView? {
+    note["data"]?["volume"]?.string.flatMap { JSONValue.parse(Array($0.utf8)) }.map(VolumeView.init)
+  }
+
+  private static func awaitsBind(_ noted: VolumeView, live: VolumeView?) -> Bool {
+    live == nil || live?.uid == noted.uid
   }
 
   /// Deletes the object, but neither its data nor its claim.
@@ -35,7 +65,9 @@ package struct VolumeBinder: Sendable {
     let data: JSONValue = ["volume": .string(String(decoding: volume.json.encoded, as: UTF8.self))]
     try await clients.withAnyAPI { api in
       if try await api.get(Self.notePath(volume.name)) == nil {
-        let metadata: JSONValue = ["name": .string(Self.noteName(volume.name))]
+        let metadata: JSONValue = [
+          "name": .string(Self.noteName(volume.name)), "labels": .object([Self.noteLabel: "true"]),
+        ]
         try await api.create(["metadata": metadata, "data": data], in: Self.notes)
       } else {
         _ = try await api.merge(["data": data], into: Self.notePath(volume.name))

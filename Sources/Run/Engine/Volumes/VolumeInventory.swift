@@ -37,7 +37,7 @@ package struct VolumeHosts: Sendable {
 
 /// The volumes of all bound claims.
 package struct VolumeInventory: Sendable {
-  /// Those with a path on a node's disk, with their pods.
+  /// Those with a path on a node's disk, with their pods; also those in the middle of a move.
   package let local: [NodeVolume]
   /// The claims whose storage is elsewhere, such as that of a CSI driver.
   package let otherClaims: [String]

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Spec
 package import Values
 
 /// A bound claim whose data is not where its volume says.
@@ -10,6 +11,8 @@ package struct LostVolume: Sendable, Equatable {
     case pathMissing(host: String)
     /// The path was missing when a restore started the kubelets, so a pod may have an empty one.
     case startedEmpty(host: String)
+    /// A move has begun and not ended, so the claim has no PersistentVolume.
+    case released
   }
 
   package let volume: NodeVolume
@@ -22,14 +25,14 @@ package struct LostVolume: Sendable, Equatable {
 
   package var host: String? {
     switch cause {
-    case .nodeGone: nil
+    case .nodeGone, .released: nil
     case .pathMissing(let host), .startedEmpty(let host): host
     }
   }
 
   /// The finding as an error, for the end of a run.
   package var failure: Failure {
-    let found: Finding = finding
+    let found: Finding = finding()
     return Failure(
       .state,
       host: host,
@@ -39,20 +42,22 @@ package struct LostVolume: Sendable, Equatable {
     )
   }
 
-  var finding: Finding {
+  /// `isManaged` is false on EKS, where `kubewright volume` does not work.
+  func finding(isManaged: Bool = true) -> Finding {
     let title: String = "persistentvolume/\(volume.name)"
     let pods: [String] = volume.pods.map { "\(volume.namespace)/\($0.name)" }
     var finding = Finding(
       .broken,
       host.map { .machine($0, what: title) } ?? .object(title: title),
-      "the claim \(volume.claim) has lost its volume",
+      "the claim \(volume.claim) has "
+        + (cause == .released ? "no volume, because its move has not finished" : "lost its volume"),
       evidence: [
         reason,
         pods.isEmpty
           ? "no pod uses it now"
           : "used by the pod\(pods.count == 1 ? "" : "s") \(NameList.of(pods))",
       ].map { TerminalText.escape($0) },
-      remedies: [recovery, newStart]
+      remedies: remedies(isManaged: isManaged)
     )
     // The data may be on a disk that is only not mounted.
     finding.cause = host.map { .host($0) }
@@ -70,19 +75,31 @@ package struct LostVolume: Sendable, Equatable {
       return "\(path) does not exist"
         + (volume.isMadeOnDemand ? ", and the next pod starts with an empty one" : "")
     case .startedEmpty: return "\(path) did not exist, so its pods start with an empty one"
+    case .released:
+      return "no pod can start with the claim until persistentvolume/\(volume.name) is made again"
     }
   }
 
   /// No command has the path, because any user who can create a volume chooses it.
-  private var recovery: String {
+  private func remedies(isManaged: Bool) -> [String] {
+    let byHand: String
     switch cause {
-    case .nodeGone:
-      "bring the node back under its name, with the data in its place (\(Self.manual))"
+    case .released:
+      return [
+        "unless it still runs, repeat \(volume.command("--to HOST")), with --from FILE if it had that"
+      ]
+    case .nodeGone: byHand = "bring the node back under its name, with the data in its place"
     case .pathMissing where !volume.isMadeOnDemand:
-      "mount its disk, or copy the data back to that path (\(Self.manual))"
+      byHand = "mount its disk, or copy the data back to that path"
     case .pathMissing, .startedEmpty:
-      "stop its pods, and mount its disk or copy the data back to that path (\(Self.manual))"
+      byHand = "stop its pods, and mount its disk or copy the data back to that path"
     }
+    let command: String = volume.command(
+      cause == .nodeGone ? "--from FILE --to HOST" : "--from FILE"
+    )
+    let restore: String =
+      isManaged && volume.path != nil ? "with a backup, run \(command); or " : ""
+    return ["\(restore)\(byHand) (\(Self.manual))", newStart]
   }
 
   private var newStart: String {
@@ -97,9 +114,11 @@ package struct LostVolume: Sendable, Equatable {
   private static let manual: String = "docs/nodes.md#a-volume-is-lost"
 }
 
-/// The node or the directory of a bound claim's volume is gone.
+/// The node or the directory of a bound claim's volume is gone, or its move has not finished.
 enum VolumeLost: Rule {
   static let name: String = "volume-lost"
 
-  static func findings(in evidence: Evidence) -> [Finding] { evidence.lostVolumes.map(\.finding) }
+  static func findings(in evidence: Evidence) -> [Finding] {
+    evidence.lostVolumes.map { $0.finding(isManaged: evidence.cluster.manages(.servers)) }
+  }
 }
