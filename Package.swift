@@ -78,7 +78,7 @@ let package = Package(
     // Diagnoses on a host why it fails to join an EKS cluster, and suggests a fix.
     .target(
       name: "EKSDiagnosis",
-      dependencies: ["Essentials", "Values", "Findings"],
+      dependencies: ["Values", "Findings"],
       plugins: ["Embed"]
     ),
     // CAs, leaf certificates, kubeconfigs, service account and encryption keys.
