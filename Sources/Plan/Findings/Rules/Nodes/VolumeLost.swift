@@ -111,7 +111,7 @@ package struct LostVolume: Sendable, Equatable {
       + (pods.isEmpty ? "" : " and \(deletion(["pod"] + pods + ["--ignore-not-found"]))")
   }
 
-  private static let manual: String = "docs/nodes.md#a-volume-is-lost"
+  private static let manual: String = "docs/volumes.md#a-volume-is-lost"
 }
 
 /// The node or the directory of a bound claim's volume is gone, or its move has not finished.
