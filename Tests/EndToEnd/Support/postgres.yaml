@@ -58,7 +58,6 @@ spec:
             - {name: programs, mountPath: /usr, subPath: usr}
             - {name: programs, mountPath: /lib, subPath: lib}
             - {name: programs, mountPath: /lib64, subPath: lib64}
-            - {name: programs, mountPath: /bin/sh, subPath: sh}
             - {name: programs, mountPath: /etc/passwd, subPath: passwd}
       volumes:
         - {name: data, persistentVolumeClaim: {claimName: db}}
