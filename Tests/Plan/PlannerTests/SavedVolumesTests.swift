@@ -21,7 +21,10 @@ import Values
           time: Timestamp(seconds: 0)
         )
       },
-    workers: ["a", "b"]
+    paths: [
+      "a": ["/srv/db", "/srv/log", "/srv/cache"], "b": ["/srv/web", "/srv/cache"],
+      "x": ["/srv//db/"],
+    ]
   )
 
   @Test(arguments: [
@@ -30,6 +33,7 @@ import Values
     (["b": "b", "c": "ip-c"], "db c ip-c, log c ip-c, web b, cache b"),
     (["c": "c", "d": "d"], "db c c, log c c, web d d"),
     (["a": "ip-a", "b": "b"], "db a ip-a, log a ip-a, web b, cache a, cache b"),
+    (["x": "x"], "web x x"),
     ([:], ""),
   ])
   func placements(nodes: [String: String], expected: String) {

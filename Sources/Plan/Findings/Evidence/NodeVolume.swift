@@ -40,11 +40,16 @@ package struct NodeVolume: Sendable, Equatable {
 
   /// Returns nil if the volume has no claim, or neither a path nor a required node affinity.
   package init?(_ volume: VolumeView, among nodes: [NodeView], isReleased: Bool = false) {
+    guard volume.claim != nil, volume.path != nil || !volume.nodeTerms.isEmpty else { return nil }
+    self.init(any: volume, among: nodes, isReleased: isReleased)
+  }
+
+  /// Takes any volume; without a claim, the names of that are empty.
+  package init(any volume: VolumeView, among nodes: [NodeView], isReleased: Bool = false) {
     let terms: [JSONValue] = volume.nodeTerms
-    guard let claim = volume.claim, volume.path != nil || !terms.isEmpty else { return nil }
     name = volume.name
-    namespace = claim.namespace
-    claimName = claim.name
+    namespace = volume.claim?.namespace ?? ""
+    claimName = volume.claim?.name ?? ""
     isBound = volume.isBound || isReleased
     self.isReleased = isReleased
     path = volume.path

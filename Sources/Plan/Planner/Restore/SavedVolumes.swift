@@ -41,32 +41,44 @@ package struct SavedVolumes: Sendable, Equatable, Codable {
   }
 
   package var copies: [Copy] = []
-  /// The cluster's workers, by which a restore tells new hosts from surviving ones.
-  package var workers: [String] = []
+  /// The paths of all volumes on each worker, also of those that have no copy.
+  package var paths: [String: [String]] = [:]
 
-  package init(copies: [Copy] = [], workers: [String] = []) {
+  package init(copies: [Copy] = [], paths: [String: [String]] = [:]) {
     self.copies = copies
-    self.workers = workers
+    self.paths = paths
+  }
+
+  /// Whether a volume in `path` would have the files of one of the `others`.
+  package static func collides(_ path: String, with others: [String]) -> Bool {
+    others.contains { $0.split(separator: "/").starts(with: path.split(separator: "/")) }
   }
 
   /// Returns where each copy goes, given the node name of each of today's workers.
   ///
   /// A copy returns to its host. The volumes of a lost host stay together, because one pod may use
-  /// several, and go to a new host if there is one. A volume with copies from several hosts has
-  /// different data on each, and so never moves.
+  /// several. They go to a host on which their paths are free, and to a new one if possible. A volume
+  /// with copies from several hosts has different data on each, and so never moves.
   package func placements(on nodes: [String: String]) -> [VolumePlacement] {
-    let all: [String] = nodes.keys.sorted()
-    let new: [String] = all.filter { !workers.contains($0) }
-    let heirs: [String] = new.isEmpty ? all : new
-    let lost: [String] = Set(copies.map(\.host)).subtracting(all).sorted()
     let counts: [String: Int] = Dictionary(copies.map { ($0.volume, 1) }, uniquingKeysWith: +)
+    var taken: [String: [String]] = paths
+    var heirs: [String: String] = [:]
+    for lost in Set(copies.map(\.host)).subtracting(nodes.keys).sorted() {
+      let own: [String] = copies.filter { $0.host == lost && counts[$0.volume] == 1 }.map(\.path)
+      func rank(_ host: String) -> (Int, Int, String) {
+        (paths[host] == nil ? 0 : 1, taken[host]?.count ?? 0, host)
+      }
+      let free: [String] = nodes.keys.filter { host in
+        !own.contains { Self.collides($0, with: taken[host] ?? []) }
+      }
+      guard let heir = free.min(by: { rank($0) < rank($1) }) else { continue }
+      heirs[lost] = heir
+      taken[heir, default: []] += own
+    }
     return copies.compactMap { copy in
       let isOnlyCopy: Bool = counts[copy.volume] == 1
-      var host: String = copy.host
-      if let index = lost.firstIndex(of: host) {
-        guard isOnlyCopy, !heirs.isEmpty else { return nil }
-        host = heirs[index % heirs.count]
-      }
+      let heir: String? = isOnlyCopy ? heirs[copy.host] : nil
+      guard let host = nodes[copy.host] == nil ? heir : copy.host else { return nil }
       let node: String? = isOnlyCopy && nodes[host] != copy.node ? nodes[host] : nil
       return VolumePlacement(copy: copy, host: host, newNode: node)
     }

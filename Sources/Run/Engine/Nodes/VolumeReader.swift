@@ -14,9 +14,15 @@ struct VolumeReader: Sendable {
   ///
   /// A volume whose move has not finished appears as it was before the move.
   func volumes() async throws -> [NodeVolume] {
+    try await volumes { NodeVolume($0, among: []) != nil }
+  }
+
+  /// Like `volumes()`, for any volumes that pass the test.
+  func volumes(where passes: @escaping @Sendable (VolumeView) -> Bool) async throws -> [NodeVolume]
+  {
     try await clients.withAnyAPI { api in
       let objects: [VolumeView] = try await api.skim("/api/v1/persistentvolumes") {
-        NodeVolume(VolumeView($0), among: []) == nil ? nil : VolumeView($0)
+        passes(VolumeView($0)) ? VolumeView($0) : nil
       }.compactMap(\.self)
       // Nothing moves volumes on EKS, where the operator may not see kube-system.
       let released: [VolumeView] =
@@ -27,7 +33,7 @@ struct VolumeReader: Sendable {
       }
       let names: Set<String> = Set(released.map(\.name))
       let others: [VolumeView] = objects.filter { !names.contains($0.name) }
-      return others.compactMap { NodeVolume($0, among: nodes) }
+      return others.map { NodeVolume(any: $0, among: nodes) }
         + released.compactMap { NodeVolume($0, among: nodes, isReleased: true) }
     }
   }

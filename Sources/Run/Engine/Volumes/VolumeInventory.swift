@@ -1,6 +1,5 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
 import Facts
 package import Findings
 import Manifests
@@ -41,21 +40,23 @@ package struct VolumeInventory: Sendable {
   package let local: [NodeVolume]
   /// The claims whose storage is elsewhere, such as that of a CSI driver.
   package let otherClaims: [String]
-  /// The paths of all volumes, also of those whose claims are gone.
-  package let paths: [String]
+  /// All volumes with a path, also those without a claim.
+  private let directories: [NodeVolume]
 
   package init(_ clients: ClusterClients) async throws {
     let reader = VolumeReader(clients: clients)
-    let all: [NodeVolume] = try await reader.volumes()
-    paths = all.compactMap(\.path)
-    local = try await reader.addingPods(to: all.filter { $0.isBound && $0.path != nil })
+    let all: [NodeVolume] = try await reader.volumes { $0.isBound || $0.path != nil }
+    directories = all.filter { $0.path != nil }
+    local = try await reader.addingPods(to: directories.filter(\.isBound))
       .sorted { $0.claim < $1.claim }
-    otherClaims = try await clients.withAnyAPI { api in
-      try await api.skim("/api/v1/persistentvolumes") { object -> String? in
-        let volume = VolumeView(object)
-        guard volume.isBound, volume.path == nil else { return nil }
-        return volume.claim.map { "\($0.namespace)/\($0.name)" }
-      }
-    }.compactMap(\.self).sorted()
+    otherClaims = all.filter { $0.path == nil }.map(\.claim).sorted()
+  }
+
+  /// Returns the paths that volumes may use on a worker, except for the volumes named `others`.
+  package func paths(on host: String, _ places: VolumeHosts, except others: [String] = [])
+    -> [String]
+  {
+    directories.filter { !others.contains($0.name) && places.candidates(for: $0).contains(host) }
+      .compactMap(\.path)
   }
 }

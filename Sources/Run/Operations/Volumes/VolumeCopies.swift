@@ -22,14 +22,17 @@ struct VolumeCopies: Sendable {
   private(set) var failures: [Failure] = []
   private var entries: [Entry] = []
   private var hosts: [String: HostVolumes] = [:]
-  private var workers: [String] = []
+  private var paths: [String: [String]] = [:]
   private let run: String = UUID().uuidString
   private let events: EventSink
+
+  private static let remedy: String =
+    "fix the cause and make another backup; keep the earlier ones until then"
 
   /// No volumes.
   init(events: @escaping EventSink) { self.events = events }
 
-  var saved: SavedVolumes { SavedVolumes(copies: entries.map(\.copy), workers: workers) }
+  var saved: SavedVolumes { SavedVolumes(copies: entries.map(\.copy), paths: paths) }
 
   /// Copies each local volume on its host, lets `body` save the copies, and removes them.
   ///
@@ -40,10 +43,18 @@ struct VolumeCopies: Sendable {
     _ body: (inout Self) async throws -> Void
   ) async throws -> [Failure] {
     let stateReader: StateReader = session.stateReader
-    let inventory = try await VolumeInventory(stateReader.recordedControlPlane().clients)
     let places = try VolumeHosts(stateReader)
     var copies = Self(events: session.events)
-    copies.workers = places.nodes.keys.sorted()
+    let inventory: VolumeInventory
+    do {
+      inventory = try await VolumeInventory(stateReader.recordedControlPlane().clients)
+    } catch let failure as Failure {
+      // A backup is needed most when the cluster is broken.
+      try await body(&copies)
+      let what: String = "the backup has no volumes, because the API does not list them"
+      return [Failure(.step, what, why: failure.why ?? failure.what, remedy: Self.remedy)]
+    }
+    for host in places.nodes.keys { copies.paths[host] = inventory.paths(on: host, places) }
     for claim in inventory.otherClaims {
       await copies.warn(claim, "its storage is not a directory on a node")
     }
@@ -54,7 +65,9 @@ struct VolumeCopies: Sendable {
     let paths: [String: [String]] = wanted.mapValues { $0.compactMap(\.path) }
     let fleet: Fleet = stateReader.guardedFleet()
     for host in wanted.keys {
-      copies.hosts[host] = fleet[host].map { HostVolumes($0, among: inventory.paths) }
+      copies.hosts[host] = fleet[host].map {
+        HostVolumes($0, among: inventory.paths(on: host, places))
+      }
     }
     if !wanted.isEmpty { await session.events(.phase("copy volumes")) }
     let (hosts, run): ([String: HostVolumes], String) = (copies.hosts, copies.run)
@@ -170,7 +183,7 @@ struct VolumeCopies: Sendable {
         host: host,
         "the volume of \(TerminalText.escape(claim)) is not in the backup",
         why: reason,
-        remedy: "fix the cause and make another backup; keep the earlier ones until then"
+        remedy: Self.remedy
       )
     )
   }

@@ -42,6 +42,15 @@ struct VolumePlanner: Sendable {
       $0.isPinned && !$0.nodes.contains(change.node)
     }
     if let fault = change.fault(pinned: Set(elsewhere.map(\.claim))) { throw fault }
+    let taken: [String] = inventory.paths(on: host, places, except: items.map(\.object.name))
+    for item in items where item.origin != host && SavedVolumes.collides(item.path, with: taken) {
+      throw Failure(
+        .preflight,
+        host: host,
+        "has another volume in \(TerminalText.escape(item.path)), where \(item.claim) would go",
+        remedy: "name another worker with --to, or delete that volume if nothing needs it"
+      )
+    }
     for index in items.indices {
       change.items[index].size = try await size(of: items[index], movingTo: host)
     }
@@ -54,7 +63,7 @@ struct VolumePlanner: Sendable {
 
   func volumes(on host: String) throws -> HostVolumes {
     guard let member = fleet[host] else { throw Failure(.invalidInput, "'\(host)' is not a host") }
-    return HostVolumes(member, among: inventory.paths)
+    return HostVolumes(member, among: inventory.paths(on: host, places))
   }
 
   private func item(_ name: String, _ request: VolumeOperation.Request, _ nodes: [NodeView])

@@ -71,7 +71,7 @@ extension VolumeSurvey {
     }
     let answers: Fleet.Outcomes<[VolumeVerdict]> = try await reader.guardedFleet()
       .each(of: paths.keys.filter { !silent.contains($0) }) { [paths] member in
-        try await HostVolumes(member, among: inventory.paths)
+        try await HostVolumes(member, among: inventory.paths(on: member.spec.name, places))
           .measure(paths[member.spec.name] ?? [], within: limit)
       }
     func verdict(on host: String, of path: String?) -> VolumeVerdict {
