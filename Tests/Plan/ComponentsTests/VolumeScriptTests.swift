@@ -55,7 +55,14 @@ import Values
       ]
     )
     let verdicts = VolumeVerdict.all(3, in: output)
-    guard case .foreign = verdicts[0], case .copied = verdicts[1], verdicts[2] == .missing else {
+    let isRefused: Bool =
+      switch verdicts[0] {
+      case .foreign: !path.hasSuffix("inner")
+      // Its data may have no other copy.
+      case .failed: path.hasSuffix("inner")
+      default: false
+      }
+    guard isRefused, case .copied = verdicts[1], verdicts[2] == .missing else {
       Issue.record("\(verdicts)")
       return
     }
@@ -117,7 +124,24 @@ import Values
       """,
       Self.steps
     )
-    #expect(output == "0 failed a process that could not be paused within 60 s kept changing it\n")
+    #expect(output == "0 failed a process that could not be paused kept changing it\n")
+  }
+
+  @Test func aMountPointNeedsRoomForBothVersions() async throws {
+    let output = try await run(
+      """
+      mount -o remount,size=10m /srv; mount -t tmpfs -o size=20m none '/srv/a b'
+      echo new >/srv/lib/data; echo old >'/srv/a b/data'; head -c 12000000 /dev/zero >'/srv/a b/large'
+      if room 2>/dev/null; then exit 1; fi
+      rm '/srv/a b/large'; room
+      { tar -b 256 -c -C /srv/lib .; trailer; } | receive; place >/dev/null
+      cat '/srv/a b/data' '/srv/a b.replaced-S/data'
+      """,
+      Self.steps.merging(["room": Self.scripts.checkRoom([("/srv/a b", DataSize(kibibytes: 4))])]) {
+        $1
+      }
+    )
+    #expect(output == "new\nold\n")
   }
 
   @Test func aCopyMustFit() async throws {

@@ -39,23 +39,12 @@ import Values
     #expect(VolumeBinder.object(live, node: nil, label: nil) == before)
   }
 
-  private static func pod(_ uid: String, container: String, isReady: Bool = true) -> PodView {
-    [
-      "metadata": ["name": "db", "namespace": "shop", "uid": .string(uid)],
-      "status": [
-        "conditions": [["type": "Ready", "status": isReady ? "True" : "False"]],
-        "containerStatuses": [["containerID": .string(container)]],
-      ],
-    ]
-  }
-
-  @Test func onlyANewContainerCountsAsReady() {
-    let before = [Self.pod("1", container: "a")]
-    let later: [[PodView]] = [
-      [], before, [Self.pod("2", container: "b", isReady: false)], [Self.pod("1", container: "b")],
-      [Self.pod("2", container: "b")],
-    ]
-    let works = later.map { ClaimPods.complaint(about: $0, after: before) == nil }
-    #expect(works == [false, false, false, true, true])
+  @Test func aReplacementMustBeReady() {
+    func pod(_ ready: JSONValue) -> PodView {
+      ["status": ["conditions": [["type": "Ready", "status": ready]]]]
+    }
+    let later: [[PodView]] = [[], [pod("True"), pod("False")], [pod("True")]]
+    let works = later.map { ClaimPods.complaint(about: $0, after: [pod("True")]) == nil }
+    #expect(works == [false, false, true])
   }
 }

@@ -64,6 +64,11 @@ package struct VolumeScripts: Sendable {
     call(["place_volumes", stamp] + paths)
   }
 
+  /// Renames a volume that has moved to another host, and prints its new path.
+  package func retire(_ path: String, stamp: String) -> String {
+    call(["retire_volume", stamp, path])
+  }
+
   private func numbered(_ paths: [String]) -> [String] {
     paths.enumerated().flatMap { [String($0.offset), $0.element] }
   }

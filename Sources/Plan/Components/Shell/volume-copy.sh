@@ -63,7 +63,7 @@ last_pass() {
 # Another process may use the volume, such as a pod that has just started. It could also have led cp through a link.
 is_unchanged() {
   [ "$(list | sort -z -T "$copy" | cksum)" = "$(sort -z -T "$copy" "$copy/now" | cksum)" ] && return
-  echo "a process that could not be paused within $longest_pause s kept changing it" >&2
+  echo "a process that could not be paused kept changing it" >&2
   return 1
 }
 
@@ -97,6 +97,8 @@ finish_copies() {
     paused $longest_pause "$pods" while_paused "$1" && is_done=1 || is_done=
     took=$(($(milliseconds) - start))
     [ -n "$pods" ] || took=0
+    # The pods have resumed, and a write through a mapping may have changed no time.
+    [ "$took" -lt $((longest_pause * 1000)) ] || { echo "its last pass took more than $longest_pause s" >&2 && return 1; }
     [ -z "$is_done" ] || { echo "$took" && return; }
     [ "$took" -lt 5000 ] || break
   done

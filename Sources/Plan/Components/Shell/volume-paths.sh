@@ -41,7 +41,8 @@ is_system_path() (
   exit 1
 )
 
-# locate PATH prints the real path of a volume. If it cannot be one, it prints the reason and fails.
+# locate PATH prints the real path of a volume. If it cannot be one, it prints the reason and fails: with 2
+# if it lies in another volume.
 locate() (
   case $1 in
     *[[:cntrl:]\\]* | [!/]* | '') echo "its path is not a plain absolute path" && exit 1 ;;
@@ -58,7 +59,7 @@ locate() (
   while above=$(dirname "$above") && [ "$above" != / ]; do
     outer=$(readlink -m "$above")
     case $others in *"$newline$outer$newline"*) ;; *) continue ;; esac
-    is_system_path "$outer" || { echo "$1 is a part of the volume in $above" && exit 1; }
+    is_system_path "$outer" || { echo "$1 is a part of the volume in $above" && exit 2; }
   done
   printf '%s\n' "$real"
 )
@@ -71,7 +72,11 @@ free_at() { df -Pk "$1" | awk 'NR == 2 { print $2, $4 }'; }
 
 # inspect_volume NUMBER PATH sets `real`. If there is no directory to read, it prints the verdict and fails.
 inspect_volume() {
-  real=$(locate "$2") || { printf '%s foreign %s\n' "$1" "$real" && return 1; }
+  real=$(locate "$2")
+  case $? in
+    1) printf '%s foreign %s\n' "$1" "$real" && return 1 ;;
+    2) printf '%s failed %s\n' "$1" "$real" && return 1 ;;
+  esac
   [ -d "$real" ] || { echo "$1 missing" && return 1; }
 }
 

@@ -15,6 +15,9 @@ arrival() {
 
 is_placed() { [ "$(cat "$mark" 2>/dev/null)" = "$1" ]; }
 
+# is_apart: whether `real` is on another mount than what is beside it, so that no rename leads in or out.
+is_apart() { [ -d "$real" ] && { mountpoint -q "$real" || [ "$(stat -c %d "$real")" != "$(stat -c %d "${real%/*}/")" ]; }; }
+
 # check_room KIB PATH... fails unless the volumes can take that much data, besides what they have.
 check_room() {
   needs=
@@ -22,6 +25,11 @@ check_room() {
     arrival "$2" || return
     need=$1 above=${real%/*}/
     [ ! -e "$new" ] || need=$((need - $(size_of "$new")))
+    if is_apart; then
+      previous=$(size_of "$real") || return
+      need=$((need + previous))
+      needs="$needs$key $(($1 - previous)) $(free_at "$real") $real$newline"
+    fi
     while [ ! -e "$above" ]; do above=$(dirname "$above"); done
     needs="$needs$(stat -c %d "$above") $need $(free_at "$above") $above$newline"
     shift 2
@@ -44,26 +52,38 @@ receive_volume() (
 )
 
 # discard_volumes PATH... removes data that has arrived, unless it is partly in place.
-discard_volumes() {
+discard_volumes() (
+  hold_volumes || exit
   for path; do
     if arrival "$path" 2>/dev/null && [ ! -e "$new/begun" ]; then rm -rf "$new"; fi
   done
+)
+
+# retire_volume STAMP PATH renames a volume that has moved, so that no restored cluster starts with its outdated files.
+retire_volume() {
+  arrival "$2" && mv -T "$real" "$real.moved-$1" && printf '%s\n' "$real.moved-$1"
 }
 
 move_entries() { find "$1" -mindepth 1 -maxdepth 1 -exec mv --backup=numbered -t "$2" -- {} +; }
+
+# fill_by_copy and fill_by_rename set the volume's files aside, and put the new ones in. Both can be interrupted.
+fill_by_copy() {
+  [ -e "$new/emptied" ] || { rm -rf "$aside" && cp -aT "$real" "$aside" && flush "$aside" && : >"$new/emptied"; } || return
+  flush "$new" && find "$real" -mindepth 1 -maxdepth 1 -exec rm -rf -- {} + && cp -aT "$new/data" "$real"
+}
+fill_by_rename() {
+  [ -e "$new/emptied" ] || { mkdir -p "$real" "$aside" && move_entries "$real" "$aside" && : >"$new/emptied"; } || return
+  move_entries "$new/data" "$real"
+}
 
 # exchange STAMP PATH keeps the volume's directory itself, because it may be mounted here or in a pod.
 exchange() {
   arrival "$2" || return
   is_placed "$1" && return
   aside=$real.replaced-$1
-  mkdir -p "$real" && : >"$new/begun" || return
-  if [ ! -e "$new/emptied" ]; then
-    mkdir -p "$aside" && move_entries "$real" "$aside" && flush "$aside" && : >"$new/emptied" || return
-    rmdir "$aside" 2>/dev/null || :
-  fi
-  move_entries "$new/data" "$real" && (cd "$real" && unpack <"$new/top.tar") && flush "$real" \
-    && echo "$1" >"$mark" && flush "$mark" && rm -rf "$new"
+  if is_apart; then fill_by_copy; else fill_by_rename; fi || return
+  rmdir "$aside" 2>/dev/null || :
+  (cd "$real" && unpack <"$new/top.tar") && flush "$real" && echo "$1" >"$mark" && flush "$mark" && rm -rf "$new"
 }
 
 # on_pending STAMP COMMAND PATH... runs the command with a number and the real path of each volume that awaits its data.
@@ -90,6 +110,7 @@ replace_data() {
       part) umount -l "$rest" || exit ;;
     esac
   done || return
+  for path; do arrival "$path" && { is_placed "$stamp" || : >"$new/begun"; } || return; done
   for path; do exchange "$stamp" "$path" || return; done
 }
 

@@ -69,7 +69,9 @@ package struct SavedVolumes: Sendable, Equatable, Codable {
         (paths[host] == nil ? 0 : 1, taken[host]?.count ?? 0, host)
       }
       let free: [String] = nodes.keys.filter { host in
-        !own.contains { Self.collides($0, with: taken[host] ?? []) }
+        let outer: [Copy] = copies.filter { (heirs[$0.host] ?? $0.host) == host }
+        return !own.contains { Self.collides($0, with: taken[host] ?? []) }
+          && !outer.contains { Self.collides($0.path, with: own) }
       }
       guard let heir = free.min(by: { rank($0) < rank($1) }) else { continue }
       heirs[lost] = heir

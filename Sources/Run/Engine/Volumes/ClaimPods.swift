@@ -49,24 +49,13 @@ package struct ClaimPods: Sendable {
     return left
   }
 
-  /// Deletes those among `pods` that a controller replaces, so that none waits in a crash loop.
-  package func renew(_ pods: [PodView]) async throws {
-    for pod in pods where pod.controller != nil {
-      try await clients.withAnyAPI { try await $0.delete("\(path)/\(pod.name.percentEncoded)") }
-    }
-  }
-
-  /// Returns what the pods lack to work again after `before` were stopped; nil if they do.
+  /// Returns what the pods lack to work again after `before` have ended; nil if they work.
   package static func complaint(about pods: [PodView], after before: [PodView]) -> String? {
-    func runs(_ pod: PodView) -> [String?] { pod.containerStatuses.map(\.id) }
     if pods.isEmpty, before.contains(where: { $0.controller?.kind != "Job" }) {
       return "no pod uses the claim yet"
     }
-    // The API shows a container that was ended as Ready, until its kubelet has noticed.
-    let waiting: [PodView] = pods.filter { pod in
-      !pod.isReady || pod.isTerminating
-        || before.contains { $0.uid == pod.uid && $0.isReady && runs($0) == runs(pod) }
+    return pods.first { !$0.isReady || $0.isTerminating }.map {
+      TerminalText.escape("the pod \($0.qualifiedName) is not Ready")
     }
-    return waiting.first.map { TerminalText.escape("the pod \($0.qualifiedName) is not Ready") }
   }
 }

@@ -85,6 +85,16 @@ package struct HostVolumes: Sendable {
       .map { TerminalText.escape(String($0)) }
   }
 
+  /// Renames a volume that has moved to another host, and returns its new path.
+  package func retire(_ path: String, stamp: String) async throws -> String {
+    let output: String = try await run(
+      scripts.retire(path, stamp: stamp),
+      or: "set aside",
+      within: .seconds(60)
+    )
+    return TerminalText.escape(String(output.dropLast()))
+  }
+
   private func run(_ script: String, or verb: String, within limit: Duration? = nil) async throws
     -> String
   {

@@ -90,16 +90,16 @@ package struct VolumeBinder: Sendable {
       }
       try await api.create(Self.object(volume, node: node, label: label), in: Self.volumes)
       try await api.delete(Self.notePath(volume.name))
-      guard let node, let claim = volume.claim else { return }
+      guard let claim = volume.claim else { return }
       let path: String = Self.claimPath(namespace: claim.namespace, name: claim.name)
+      guard let found = try await api.get(path).map(ClaimView.init) else { return }
+      // Any change makes the controller bind the claim now, instead of within 15 s.
+      var notes: [String: JSONValue] = [
+        "kubewright.io/rebound": .string(Timestamp.now().description)
+      ]
       let key: String = "volume.kubernetes.io/selected-node"
-      guard try await api.get(path).flatMap({ ClaimView($0).annotation(key) }) != nil else {
-        return
-      }
-      _ = try await api.merge(
-        ["metadata": ["annotations": .ordered([(key, .string(node))])]],
-        into: path
-      )
+      if let node, found.annotation(key) != nil { notes[key] = .string(node) }
+      _ = try await api.merge(["metadata": ["annotations": .object(notes)]], into: path)
     }
   }
 
@@ -115,10 +115,7 @@ package struct VolumeBinder: Sendable {
     var spec: [String: JSONValue] = volume.spec.object
     var annotations: [String: JSONValue] = volume.metadata["annotations"]?.object ?? [:]
     if let node, let label {
-      let host: JSONValue = [
-        "key": .string(hostLabel), "operator": "In", "values": .strings([label]),
-      ]
-      spec["nodeAffinity"] = ["required": ["nodeSelectorTerms": [["matchExpressions": [host]]]]]
+      spec["nodeAffinity"] = affinity(label)
       // local-path-provisioner deletes the data on the node that this names.
       let key: String = "local.path.provisioner/selected-node"
       if annotations[key] != nil { annotations[key] = .string(node) }
@@ -128,6 +125,19 @@ package struct VolumeBinder: Sendable {
     }
     metadata["annotations"] = .object(annotations)
     return ["metadata": .object(metadata), "spec": .object(spec)]
+  }
+
+  /// Returns the volume with an affinity to `node`, so that a release keeps where its data is.
+  package static func pinning(_ volume: VolumeView, to node: NodeView) -> VolumeView {
+    let label: String = node.label(hostLabel) ?? node.name
+    return VolumeView(volume.json.merging(["spec": ["nodeAffinity": affinity(label)]]))
+  }
+
+  private static func affinity(_ label: String) -> JSONValue {
+    let host: JSONValue = [
+      "key": .string(hostLabel), "operator": "In", "values": .strings([label]),
+    ]
+    return ["required": ["nodeSelectorTerms": [["matchExpressions": [host]]]]]
   }
 
   package static func claimPath(namespace: String, name: String) -> String {

@@ -1,5 +1,6 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Engine
 package import Findings
 import Planner
 import Values
@@ -132,6 +133,14 @@ extension UnfinishedOperation {
 extension ClusterSession {
   /// Returns why the operation must not start now; nil if it may.
   func refusal(of operation: OperationKind) throws -> Failure? {
-    try unfinishedOperations().first { operation.admission(during: $0) == .refused }?.refusal
+    guard
+      let work = try unfinishedOperations().first(where: {
+        operation.admission(during: $0) == .refused
+      })
+    else { return nil }
+    // A restore that has only its volumes left can no longer be undone.
+    let restore: RestoreRecord? = work.isRestore ? try state.read().unfinishedRestore : nil
+    return restore?.phase == .serving && restore?.volumes != nil
+      ? restore?.failure(.state) : work.refusal
   }
 }

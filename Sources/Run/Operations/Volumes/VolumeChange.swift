@@ -29,10 +29,10 @@ package struct VolumeChange: Sendable {
   /// The volumes that get other data, or their data on another host.
   var changing: [Item] { items.filter { $0.copy != nil || $0.origin != host } }
 
-  /// The volumes whose objects are made again.
-  var rebound: [Item] { items.filter { $0.origin != host || $0.isReleased } }
+  /// The volumes whose objects are made again, which keeps pods away meanwhile.
+  var rebound: [Item] { items.filter { $0.copy != nil || $0.origin != host || $0.isReleased } }
 
-  package var isEmpty: Bool { changing.isEmpty && rebound.isEmpty }
+  package var isEmpty: Bool { rebound.isEmpty }
 
   package var lines: [PlanLine] {
     var sentences: [String] = items.map { item in
@@ -44,18 +44,14 @@ package struct VolumeChange: Sendable {
       guard let origin = item.origin, origin != host else {
         return "\(item.claim) stays on \(host)"
       }
-      return "\(title) moves from \(origin) to \(host); \(origin) keeps its files in \(item.path)"
+      return "\(title) moves from \(origin) to \(host); \(origin) keeps its files"
     }
     if !changing.isEmpty {
       sentences.append("files that \(host) already has in that place are set aside")
     }
-    if !pods.isEmpty {
+    if !pods.isEmpty, !isEmpty {
       let names: String = NameList.of(pods.map(\.qualifiedName))
-      sentences.append(
-        rebound.isEmpty
-          ? "pods are killed, and start again: \(names)"
-          : "pods are deleted, and their replacements wait for the data: \(names)"
-      )
+      sentences.append("pods are deleted, and their replacements wait for the data: \(names)")
     }
     return .section("Volumes", sentences.map { TerminalText.escape($0) })
   }
@@ -64,12 +60,12 @@ package struct VolumeChange: Sendable {
   func fault(pinned: Set<String>) -> Failure? {
     guard !rebound.isEmpty else { return nil }
     let listed: Set<String> = Set(items.map(\.claim))
-    for pod in pods where pod.node != nil && pod.node != node {
+    for pod in pods where pod.node != nil {
       let name: String = TerminalText.escape(pod.qualifiedName)
       guard pod.controller != nil else {
         return Failure(
           .preflight,
-          "the pod \(name) has no controller that would start it on \(host)",
+          "the pod \(name) has no controller that would start it again",
           remedy: "save its manifest and delete it; create it again after this command"
         )
       }

@@ -165,7 +165,13 @@ struct VolumeCopies: Sendable {
           .note("the pods of \(TerminalText.escape(volume.claim)) paused for \(length) ms")
         )
       case .foreign(let reason): return await warn(volume.claim, reason)
-      case .failed(let reason): fail(volume.claim, on: host, reason)
+      case .failed(let reason):
+        let isInCopy: Bool = zip(wanted[host] ?? [], (try? outcome.get()) ?? []).contains {
+          guard case .copied = $1, let outer = $0.path else { return false }
+          return SavedVolumes.collides(outer, with: [path])
+        }
+        if isInCopy { return await warn(volume.claim, "\(reason), whose copy has its files") }
+        fail(volume.claim, on: host, reason)
       case .missing, .measured: missing.append(host)
       }
     }

@@ -3,6 +3,7 @@
 import Engine
 import Manifests
 import Planner
+import Platform
 import Spec
 import Values
 
@@ -87,6 +88,7 @@ package struct VolumeOperation: Sendable {
     let target: HostVolumes = try planner.volumes(on: change.host)
     let binder = VolumeBinder(planner.clients)
     let paths: [String] = change.changing.map(\.path)
+    let stamp: String = Timestamp.now().basic
     var released: [VolumeChange.Item] = change.items.filter(\.isReleased)
     do {
       try await request.backup?.read(change.items.compactMap(\.copy)) { copy, archive in
@@ -96,12 +98,10 @@ package struct VolumeOperation: Sendable {
       }
       released = change.rebound
       for item in released { try await binder.release(item.object) }
-      if !released.isEmpty {
-        await session.events(.phase("stop the pods"))
-        try await health.until("the pods of the volume have ended", host: nil) {
-          try await pods.remove(exceptOn: change.node).first.map {
-            TerminalText.escape("the pod \($0.qualifiedName) still runs")
-          }
+      await session.events(.phase("stop the pods"))
+      try await health.until("the pods of the volume have ended", host: nil) {
+        try await pods.remove(exceptOn: nil).first.map {
+          TerminalText.escape("the pod \($0.qualifiedName) still runs")
         }
       }
       for item in change.changing where item.copy == nil {
@@ -109,18 +109,50 @@ package struct VolumeOperation: Sendable {
         await announce(item, to: change.host)
         try await target.receive(item.path) { try await origin.send(volume: item.path, to: $0) }
       }
-      for path in try await target.place(paths, stamp: Timestamp.now().basic) {
+      for path in try await target.place(paths, stamp: stamp) {
         await session.events(.note("\(change.host) keeps the previous data in \(path)"))
       }
     } catch {
-      await rollBack(released, binder)
+      // This waits for a replacement that has begun, so no pod starts in the middle of it.
       await target.discard(paths)
+      await rollBack(released, binder)
       throw error
     }
-    if released.isEmpty { try await pods.renew(change.pods) }
-    for item in released {
-      try await binder.bind(item.object, to: item.origin == change.host ? nil : change.node)
+    // Ctrl-C must not leave a claim without its volume.
+    try await Task {
+      for item in change.rebound {
+        do {
+          try await binder.bind(item.object, to: item.origin == change.host ? nil : change.node)
+        } catch var failure as Failure {
+          failure.remedy = "run the same command again: until then, \(item.claim) has no volume"
+          throw failure
+        }
+      }
+      for item in change.changing { await retire(item, after: change, planner, stamp: stamp) }
+    }.value
+  }
+
+  /// Renames the files on the previous host, where a restored cluster would otherwise find them.
+  private func retire(
+    _ item: VolumeChange.Item,
+    after change: VolumeChange,
+    _ planner: VolumePlanner,
+    stamp: String
+  ) async {
+    guard let origin = item.origin, origin != change.host else { return }
+    let others: [String] =
+      planner.inventory.paths(on: origin, planner.places, except: change.items.map(\.object.name))
+    var note: String =
+      "warning: \(origin) may have outdated files in \(TerminalText.escape(item.path))"
+    if !SavedVolumes.collides(item.path, with: others) {
+      do {
+        let path: String = try await planner.volumes(on: origin).retire(item.path, stamp: stamp)
+        note = "\(origin) keeps its files in \(path)"
+      } catch {
+        note += ": \(Failure.reason(of: error))"
+      }
     }
+    await session.events(.note(note))
   }
 
   private func announce(_ item: VolumeChange.Item, to host: String) async {

@@ -30,7 +30,7 @@ struct VolumePlanner: Sendable {
       pods: try await ClaimPods(of: request.names, in: request.namespace, clients).read()
     )
     let found: NodeView? = nodes.first { $0.name == change.node }
-    guard found?.isReady == true, found?.isSchedulable == true || change.rebound.isEmpty else {
+    guard found?.isReady == true, found?.isSchedulable == true || change.changing.isEmpty else {
       throw Failure(
         .preflight,
         host: host,
@@ -43,12 +43,13 @@ struct VolumePlanner: Sendable {
     }
     if let fault = change.fault(pinned: Set(elsewhere.map(\.claim))) { throw fault }
     let taken: [String] = inventory.paths(on: host, places, except: items.map(\.object.name))
-    for item in items where item.origin != host && SavedVolumes.collides(item.path, with: taken) {
+    for item in change.changing where SavedVolumes.collides(item.path, with: taken) {
       throw Failure(
         .preflight,
         host: host,
         "has another volume in \(TerminalText.escape(item.path)), where \(item.claim) would go",
-        remedy: "name another worker with --to, or delete that volume if nothing needs it"
+        remedy:
+          "name its claim too, or delete it if nothing needs it; or name another worker with --to"
       )
     }
     for index in items.indices {
@@ -105,8 +106,10 @@ struct VolumePlanner: Sendable {
         remedy: "run its pod on the node that has the data, and repeat the command"
       )
     }
+    let node: NodeView? = nodes.first { places.host(of: $0.name) == origins.first }
+    let unpinned: NodeView? = volume.isPinned || origins.isEmpty ? nil : node
     return VolumeChange.Item(
-      object: found.volume,
+      object: unpinned.map { VolumeBinder.pinning(found.volume, to: $0) } ?? found.volume,
       claim: title,
       path: directory,
       origin: origins.first,

@@ -50,7 +50,7 @@ struct VolumeRestore: Sendable {
       await events(
         .phase("send \(TerminalText.escape(copy.claim)) (\(copy.size)) to \(host)")
       )
-      try await HostVolumes(member, among: placements.map(\.copy.path))
+      try await HostVolumes(member, among: placements.filter { $0.host == host }.map(\.copy.path))
         .receive(copy.path, from: archive)
     }
   }
