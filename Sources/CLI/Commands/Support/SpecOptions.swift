@@ -301,7 +301,10 @@ struct SpecArguments: ParsableArguments {
 
   func validate() throws {
     guard options.file == nil || argument == nil else {
-      throw ValidationError("name one spec only: -f \(options.file ?? "") or \(argument ?? "")")
+      // The parser reports an unknown option only after this, and takes its value for a file.
+      throw ValidationError(
+        "name one spec only: -f \(options.file ?? "") or \(argument ?? ""); if that is the value of an option, --help lists the options that exist"
+      )
     }
   }
 
