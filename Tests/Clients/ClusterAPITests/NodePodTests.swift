@@ -63,7 +63,7 @@ import Values
   @Test(
     arguments: [
       ("100m", 0.1), ("2", 2), ("1.5", 1.5), ("64Mi", 67_108_864), ("1G", 1e9), ("1e3", 1000),
-      ("12E", nil), ("", nil), ("lots", nil),
+      ("12E", 12e18), ("12Q", nil), ("", nil), ("lots", nil),
     ] as [(String, Double?)]
   )
   func quantities(text: String, value: Double?) {
