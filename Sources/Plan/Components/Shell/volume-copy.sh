@@ -131,7 +131,7 @@ begin_copy() (
   ln -s "$copy" "$run/$1" && mkdir "$copy" "$copy/data" && ln -s "$2" "$copy/source" && cd "$2" && first_pass
 )
 
-one_line() { tail -n 3 | tr -s '[:cntrl:]' ' ' | cut -c 1-500; }
+one_line() { tail -n 3 | tr -s '[:cntrl:]' ' ' | cut -c 1-500 | sed 's/ $//'; }
 
 # remove_copy LINK
 remove_copy() { [ ! -L "$1" ] || rm -rf -- "$(readlink "$1")" "$1"; }
