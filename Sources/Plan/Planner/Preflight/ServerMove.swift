@@ -1,7 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Components
-import Facts
+package import Facts
 import Resources
 import Spec
 import Values
@@ -72,8 +72,7 @@ extension ObservedState {
   /// A kubelet learns the new port only after its drain, which cannot end without the kubelet. Once
   /// a server listens at the new port, the run continues an earlier one.
   var portMoveFaults: [Failure] {
-    let ports: [Int] = apiServers.flatMap { facts[$0]?.listening ?? [] }
-      .filter { $0.binary == APIServer.name }.map(\.port)
+    let ports: [Int] = apiServers.compactMap { facts[$0] }.flatMap(\.apiServerPorts)
     guard let previous = ports.first, !ports.contains(cluster.controlPlane.port), restore == nil
     else { return [] }
     let release: KubernetesVersion = (route.last ?? cluster).kubernetes.version
@@ -126,4 +125,9 @@ extension HostState {
     changes.contains { $0.id.name.hasSuffix("/kubelet.conf") }
       && !changes.contains { $0.id.name == LocalLoadBalancer.unit }
   }
+}
+
+extension HostFacts {
+  /// The ports on which the host's API server listens.
+  package var apiServerPorts: [Int] { listening.filter { $0.binary == APIServer.name }.map(\.port) }
 }

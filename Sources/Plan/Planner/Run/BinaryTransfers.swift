@@ -81,10 +81,13 @@ struct BinaryTransfers {
   }
 
   private func binaries(in stages: [PlannedStage]) -> Binaries {
-    Dictionary(grouping: stages.flatMap(\.hosts), by: \.host).mapValues { plans in
-      plans.flatMap(\.changes).filter { $0.id.kind == Binary.kind && $0.action != .remove }
-        .map(\.id)
-    }.filter { !$0.value.isEmpty }
+    var binaries: Binaries = [:]
+    for plan in stages.flatMap(\.hosts) {
+      for change in plan.changes where change.id.kind == Binary.kind && change.action != .remove {
+        binaries[plan.host, default: []].append(change.id)
+      }
+    }
+    return binaries
   }
 
   private func step(_ action: (Binaries) -> Step.Action, _ binaries: Binaries) -> [Step] {

@@ -63,8 +63,8 @@ struct EndpointCheck: Sendable {
 
   /// Checks that the API servers keep the port that the load balancer forwards to.
   private func requirePort(of endpoint: Endpoint, _ facts: [String: HostFacts]) throws {
-    let ports = cluster.hosts(with: .controlPlane).flatMap { facts[$0.name]?.listening ?? [] }
-      .filter { $0.binary == "kube-apiserver" }.map(\.port)
+    let servers: [HostFacts] = cluster.hosts(with: .controlPlane).compactMap { facts[$0.name] }
+    let ports: [Int] = servers.flatMap(\.apiServerPorts)
     guard let port = ports.first, !ports.contains(apiPort) else { return }
     throw Failure(
       .preflight,
