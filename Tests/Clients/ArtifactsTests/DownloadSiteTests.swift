@@ -115,7 +115,8 @@ import Values
     let release = try #require(site.releases(of: [name], wanted).first)
     let member: String = release.members[name].map { "#\($0)" } ?? ""
     #expect(release.url + member == "https://mirror.example/a/\(row[2])")
-    #expect(release.checksums.map { $0.url } == ["\(release.url.parentDirectory)/\(row[3])"])
+    let directory = release.url[...(try #require(release.url.lastIndex(of: "/")))]
+    #expect(release.checksums.map { $0.url } == ["\(directory)\(row[3])"])
   }
 
   @Test(arguments: [
