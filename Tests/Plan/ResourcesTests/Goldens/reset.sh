@@ -646,7 +646,7 @@ finish() {
   [ ! -d /run/systemd/system ] || systemctl daemon-reload || failed=$((failed + 1))
   [ "$failed" -eq 0 ] || stop "$failed steps failed; correct their errors, then run reset again"
   # An interrupted backup may have left copies beside volumes.
-  for link in "$state"/copies/*/*; do [ ! -L "$link" ] || rm -rf -- "$(readlink "$link")" || exit 1; done
+  for link in "${state:?}"/copies/*/*; do [ ! -L "$link" ] || rm -rf -- "$(readlink "$link")" || exit 1; done
   for folder in boot cache copies ending former placed prior saved seals shared stamps tmp; do
     rm -rf "${state:?}/$folder" || exit 1
   done
