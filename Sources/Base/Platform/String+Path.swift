@@ -6,7 +6,7 @@ import SystemPackage
 extension String {
   /// The path without its last component; `.` for a bare name.
   package var parentDirectory: String {
-    let parent: FilePath = FilePath(self).removingLastComponent()
+    let parent = FilePath(self).removingLastComponent()
     return parent.isEmpty ? "." : parent.string
   }
 

@@ -30,7 +30,7 @@ package struct Timestamp: Sendable, Hashable, Comparable, CustomStringConvertibl
 
   /// Parses RFC 3339 and drops a fraction of a second; returns nil for anything else.
   package init?(rfc3339 text: String) {
-    let clock: String = String(text.prefix(19).map { $0 == " " ? "T" : $0 })
+    let clock = String(text.prefix(19).map { $0 == " " ? "T" : $0 })
     var zone: Substring = text.dropFirst(19)
     if zone.first == "." { zone = zone.dropFirst().drop { $0.asciiValue?.isDigit == true } }
     // Foundation ignores text after the time, and takes 31 February for a day in March.

@@ -59,7 +59,7 @@ package actor BackupWriter {
 
   private func writePart() throws {
     guard !part.isEmpty else { return }
-    let digits: String = String(String(100_000_000 + partCount).dropFirst())
+    let digits = String(String(100_000_000 + partCount).dropFirst())
     let name: String = Self.prefix(ofVolume: volume) + digits
     let header: [UInt8] = Tar.header(Tar.Entry(path: name, mode: 0o600, content: .file(part)))
     for bytes in [header, part, Tar.padding(after: part.count)] {

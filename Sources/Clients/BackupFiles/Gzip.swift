@@ -23,7 +23,7 @@ final class Gzip {
   init(_ direction: Direction) throws {
     self.direction = direction
     stream.initialize(to: z_stream())
-    let size: Int32 = Int32(MemoryLayout<z_stream>.size)
+    let size = Int32(MemoryLayout<z_stream>.size)
     // The 16 selects gzip's header.
     let window: Int32 = MAX_WBITS + 16
     let level: Int32 = direction == .store ? Z_NO_COMPRESSION : Z_DEFAULT_COMPRESSION

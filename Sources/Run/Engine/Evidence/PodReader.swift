@@ -216,7 +216,7 @@ struct PodReader: Sendable {
 
   /// Whether a container has exited with an error twice in a row, without being in back-off yet.
   private static func crashesAgain(_ pod: PodView) -> Bool {
-    let recent: Timestamp = Timestamp.now().advanced(bySeconds: -600)
+    let recent = Timestamp.now().advanced(bySeconds: -600)
     return pod.allStatuses.contains { container in
       [container.exit, container.previousExit].allSatisfy { exit in
         guard let exit, let code = exit.code, let end = exit.end else { return false }

@@ -38,8 +38,8 @@ package struct VolumeChange: Sendable {
     var sentences: [String] = items.map { item in
       let title: String = "\(item.claim) (\(item.size))"
       if let copy = item.copy {
-        let former: String = item.origin == host ? "" : ", and is bound there"
-        return "\(title) on \(host) goes back in time to \(copy.time)\(former)"
+        let binding: String = item.origin == host ? "" : ", and is bound there"
+        return "\(title) on \(host) goes back in time to \(copy.time)\(binding)"
       }
       guard let origin = item.origin, origin != host else {
         return "\(item.claim) stays on \(host)"
