@@ -42,6 +42,17 @@ struct ReviewTests {
     #expect(saved.agreement.news(in: Self.plan(files, unit: unit)) == lines)
   }
 
+  /// A plan lists the block whenever etcd has data and the API does not answer.
+  @Test func anInterruptedFirstRunNeedsNoApprovalForTheBlockOfRemovedHosts() {
+    var later = Self.plan([:])
+    let objects = [RegistrationBlock.title, "secret/a"].map {
+      ObjectChange(action: .create, name: $0, summary: "new", reason: "")
+    }
+    later.stages.append(PlannedStage(stage: .objects, objects: objects))
+    let saved = SavedPlan(Self.plan([:]), again: Self.plan([:]), spec: Digest(of: "spec"))
+    #expect(saved.agreement.news(in: later) == ["new: v1 secret/a  create: new"])
+  }
+
   enum Addition: CaseIterable {
     case command, reset, loss, drain, noDrain, deletion
 

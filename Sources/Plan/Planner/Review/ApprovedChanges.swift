@@ -44,11 +44,10 @@ package struct ApprovedChanges: Sendable, Equatable {
     let announced = (earlier.last?.next ?? (hasLeft ? .afterDepartures : .done)).announced
     // Changes on hosts that were skipped need consent anyway, because no plan has shown them.
     let unseen = earlier.last.map { Set($0.unseenHosts) } ?? interruptedWithout ?? []
-    // A removal that was interrupted before its wipe needs the block, which its plan could not list.
-    let removesHost: Bool = items.keys.contains { $0.hasPrefix(Effect.hostPrefix) }
+    // The block of removed hosts follows from the approved spec, and a plan cannot always read it.
     let effects = all.values.filter { effect in
       !blanket.contains(effect.kind)
-        && !(removesHost && effect.name.hasSuffix(RegistrationBlock.title))
+        && !effect.name.hasSuffix(RegistrationBlock.title)
         && (!announced.contains(effect.kind) || effect.host.map(unseen.contains) == true)
     }
     return effects.sorted { $0.name < $1.name }
