@@ -1,6 +1,7 @@
 # SPDX-License-Identifier: Apache-2.0
 """The files of the download sites, under the publishers' paths and with their checksum formats."""
 
+import bz2
 import functools
 import gzip
 import hashlib
@@ -104,6 +105,7 @@ class Sites:
             "kata": self.kata,
             "gvisor": self.gvisor,
             "helm": self.helm,
+            "restic": self.restic,
             "cri-o": self.cri_o,
         }
         self.files: dict[str, Body] = {}
@@ -249,6 +251,16 @@ class Sites:
                 yield f"get.helm.sh/{name}", body
                 yield f"get.helm.sh/{name}.sha256", bare_digest(body, "sha256", "\n")
                 yield f"get.helm.sh/{name}.sha256sum", digest_list({name: body})
+
+    def restic(self, version: str) -> Entries:
+        base = github("restic/restic", version)
+        files: dict[str, Body] = {
+            f"restic_{version[1:]}_{system}_{architecture}.bz2": lambda: bz2.compress(read(Path("/bin/false")))
+            for system in ("linux", "darwin")
+            for architecture in ARCHITECTURES
+        }
+        yield from ((f"{base}/{name}", body) for name, body in files.items())
+        yield f"{base}/SHA256SUMS", digest_list(files)
 
     def cri_o(self, version: str) -> Entries:
         """The repositories have nothing but an empty index."""

@@ -115,5 +115,5 @@ was_asked() {
 # stand_in_digests prints the key of `artifacts` with which Kubewright accepts the fake internet's builds.
 stand_in_digests() {
   echo "digests: {$(printf '%s: source, ' etcd cni-plugins containerd runc aws-iam-authenticator \
-    ecr-credential-provider kube-router crictl flannel-cni-plugin)helm: source}"
+    ecr-credential-provider kube-router crictl restic flannel-cni-plugin)helm: source}"
 }

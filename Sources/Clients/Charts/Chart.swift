@@ -46,7 +46,8 @@ package struct Chart: Sendable {
     let logins: [ChartCredentials?] = try specs.map { try $0.login.map(ChartCredentials.init) }
     let release = cluster.kubernetes.version
     let helm = Helm(
-      path: try await artifacts.helm(
+      path: try await artifacts.path(
+        of: .helm,
         release: release,
         pins: cluster.pins,
         sources: sources,

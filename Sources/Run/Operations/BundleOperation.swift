@@ -73,8 +73,9 @@ package struct BundleOperation: Sendable {
     let machines = architectures.map { OperatorMachine(system: .linux, architecture: $0) }
     for machine in Set(machines + [.current]) where !charts.isEmpty {
       do {
-        others[HelmBinary.member(for: machine)] =
-          try await store.helm(
+        others[OperatorTool.helm.member(for: machine)] =
+          try await store.path(
+            of: .helm,
             for: machine,
             release: release,
             pins: cluster.pins,

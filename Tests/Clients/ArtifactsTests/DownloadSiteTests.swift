@@ -66,6 +66,10 @@ import Values
       "crictl-v1.2.3-linux-arm64.tar.gz.sha256",
     ],
     [
+      "restic", "restic-v1.2.3",
+      "restic/restic/releases/download/v1.2.3/restic_1.2.3_linux_arm64.bz2", "SHA256SUMS",
+    ],
+    [
       "aws-iam-authenticator", "aws-iam-authenticator-v1.2.3",
       "kubernetes-sigs/aws-iam-authenticator/releases/download/v1.2.3/aws-iam-authenticator_1.2.3_linux_arm64",
       "authenticator_1.2.3_checksums.txt",

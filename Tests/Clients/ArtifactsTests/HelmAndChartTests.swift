@@ -26,7 +26,8 @@ import Values
       let store = ArtifactStore(cache: "\(site.root)/cache")
       func fetch() async throws -> [UInt8] {
         try Files.read(
-          try await store.helm(
+          try await store.path(
+            of: .helm,
             for: Self.mac,
             release: release,
             pins: pins,
@@ -47,8 +48,8 @@ import Values
   }
 
   @Test(arguments: [
-    ("v4.0.0-0123456789ab", true), ("v4.0.0", false), (HelmBinary.version(Pins()), false),
-    (HelmBinary.version(Pins()) + "-0123456789ab", false),
+    ("v4.0.0-0123456789ab", true), ("v4.0.0", false), (OperatorTool.helm.version(Pins()), false),
+    (OperatorTool.helm.version(Pins()) + "-0123456789ab", false),
   ])
   func aPreviousHelmCountsOnlyIfItHasMatchedItsPin(_ name: String, _ isUsed: Bool) async throws {
     try await FakeUpstream.with { site in
@@ -57,7 +58,13 @@ import Values
       try site.put(Array("program".utf8), at: "\(directory)/darwin-arm64/helm")
       let store = ArtifactStore(cache: "\(site.root)/cache")
       func find(in source: ArtifactSource) async throws -> String {
-        try await store.helm(for: Self.mac, release: release, pins: Pins(), sources: [source]) {
+        try await store.path(
+          of: .helm,
+          for: Self.mac,
+          release: release,
+          pins: Pins(),
+          sources: [source]
+        ) {
           _ in
         }
       }

@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Catalog
+import Platform
 import TestTraits
 import Testing
 import Values
@@ -59,6 +60,33 @@ import Values
       right.digests["runc/amd64"] = "sha256:\(Self.served)"
       let found = try await Self.fetch(right, site)
       #expect(found == Self.served)
+    }
+  }
+
+  @Test(arguments: [ArtifactRequest.Requirement.files, .digests])
+  func resticIsUnpackedHereForHostsAndOperators(needs: ArtifactRequest.Requirement) async throws {
+    try await FakeUpstream.with { site in
+      let place = "restic/restic/releases/download/v1.2.3"
+      let names = ["restic_1.2.3_linux_amd64", "restic_1.2.3_darwin_arm64"]
+      for name in names { try site.put(binary(name), at: "\(place)/\(name)") }
+      let publish = ["-c", "bzip2 restic_* && sha256sum restic_* >SHA256SUMS"]
+      _ = try await Tool.output("sh", publish, directory: "\(site.root)/\(place)", purpose: "")
+      var wanted: ArtifactRequest = request(.restic)
+      wanted.pins = Pins(versions: ["restic": "1.2.3"])
+      wanted.needs = needs
+      let store = try site.store()
+      let stored = try await store.ensure(wanted, sources: [.mirror(site.base)]) { _ in }
+      #expect(stored[.restic]?.digest == Digest(of: binary(names[0])))
+      #expect(stored[.restic]?.urlForHosts == nil)
+      let own = try await store.path(
+        of: .restic,
+        for: OperatorMachine(system: .darwin, architecture: .arm64),
+        release: wanted.version,
+        pins: wanted.pins,
+        sources: [.mirror(site.base)]
+      ) { _ in }
+      #expect(try Files.read(own) == binary(names[1]))
+      #expect(access(own, X_OK) == 0)
     }
   }
 

@@ -29,7 +29,7 @@ extension DownloadSite {
       return releases(of: request.needed, request) + previous.filter { $0.pin != nil }
     }.filter { seen.insert($0.url).inserted }
       + OperatorMachine.System.allCases.map {
-        helm(for: OperatorMachine(system: $0, architecture: architecture))
+        release(of: .helm, for: OperatorMachine(system: $0, architecture: architecture))
       }
   }
 }

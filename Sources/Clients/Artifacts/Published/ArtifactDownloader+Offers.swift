@@ -38,7 +38,8 @@ extension ArtifactDownloader {
   private func remoteSize(of release: DownloadSite.Release, _ request: ArtifactRequest)
     async throws -> Int?
   {
-    guard request.needs == .digests, let name = release.names.first, !name.isImage else {
+    guard request.needs == .digests, !release.isBzip2, let name = release.names.first, !name.isImage
+    else {
       return nil
     }
     return try await download.size(of: release.url)

@@ -99,6 +99,10 @@ struct ArtifactDownloader: Sendable {
   func fetchBinary(of release: DownloadSite.Release, to target: String) async throws -> String? {
     switch try await verified(release) {
     case .missing(_, let reason): return reason
+    case .file(let archive, _) where release.isBzip2:
+      try Files.makeDirectory(target.parentDirectory)
+      try await Files.settle(expand(archive, from: release.url), at: target)
+      return nil
     case .file(let archive, _):
       let directory = try await unpack(release, archive)
       try Files.makeDirectory(target.parentDirectory)
@@ -186,6 +190,14 @@ struct ArtifactDownloader: Sendable {
     return directory
   }
 
+  /// Replaces a file of bzip2 with the binary that it has, and returns the path of that.
+  private func expand(_ path: String, from url: String) async throws -> String {
+    chmod(path, 0o755)
+    // bzip2 keeps the mode, and adds this suffix to a name whose own it does not know.
+    _ = try await Tool.output("bzip2", ["-dfq", path], purpose: "unpacking \(url)")
+    return path + ".out"
+  }
+
   private func store(
     _ release: DownloadSite.Release,
     _ path: String,
@@ -195,15 +207,15 @@ struct ArtifactDownloader: Sendable {
     var stored: [ArtifactName: StoredArtifact] = [:]
     guard !release.members.isEmpty else {
       for name in release.names {
-        stored[name] = try artifactCache.put(
-          path,
+        stored[name] = try await artifactCache.put(
+          release.isBzip2 ? expand(path, from: release.url) : path,
           as: name,
           request,
           from: source,
           version: request.version(of: name),
           url: release.url,
           published: published,
-          verified: published
+          verified: release.isBzip2 ? nil : published
         )
       }
       return stored

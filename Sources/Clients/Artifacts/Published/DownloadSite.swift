@@ -14,6 +14,8 @@ struct DownloadSite: Sendable {
     /// The path of each binary in the archive; empty for a file that is a binary.
     var members: [ArtifactName: String] = [:]
     var names: [ArtifactName]
+    /// Whether the file is its only binary, compressed with bzip2.
+    var isBzip2: Bool = false
 
     var pinned: Digest? { pin?.digest }
   }
@@ -84,11 +86,18 @@ struct DownloadSite: Sendable {
     in software: Software,
     version: String,
     platform: String,
+    system: OperatorMachine.System = .linux,
     arch: String,
     pins: Pins
   ) -> Release {
     func fill(_ pattern: String) -> String {
-      Upstream.fill(pattern, version: version, arch: arch, file: name.rawValue)
+      Upstream.fill(
+        pattern,
+        version: version,
+        system: system.rawValue,
+        arch: arch,
+        file: name.rawValue
+      )
     }
     let upstream: Upstream = software.upstream
     let published: String = fill(upstream.url(at: version))
@@ -104,10 +113,17 @@ struct DownloadSite: Sendable {
     let members: [ArtifactName: String] =
       switch upstream.packing {
       case .tarball(let member): [name: fill(member)]
-      case .binary, .archiveForHosts: [:]
+      case .binary, .bzip2, .archiveForHosts: [:]
       }
     let pin: Pin? = pins.pin(of: software, on: platform, url: published)
-    return Release(url: url, checksums: checksums, pin: pin, members: members, names: [name])
+    return Release(
+      url: url,
+      checksums: checksums,
+      pin: pin,
+      members: members,
+      names: [name],
+      isBzip2: upstream.packing == .bzip2
+    )
   }
 
   /// Returns where this site has the file at a publisher's `url`.
@@ -136,14 +152,16 @@ struct DownloadSite: Sendable {
     return Release(url: url, checksums: Self.checksums(of: url, at: version.minor), names: [])
   }
 
-  /// Returns the Helm archive for an operator's machine.
-  func helm(for machine: OperatorMachine, pins: Pins = Pins()) -> Release {
+  /// Returns the download of a tool for an operator's machine.
+  func release(of tool: OperatorTool, for machine: OperatorMachine, pins: Pins = Pins()) -> Release
+  {
     release(
-      of: .helm,
-      in: .helm,
-      version: pins.version(of: .helm, at: Catalog.standard.newest.minor),
+      of: ArtifactName(rawValue: tool.rawValue),
+      in: tool.software,
+      version: pins.version(of: tool.software, at: Catalog.standard.newest.minor),
       platform: machine.description,
-      arch: machine.description,
+      system: machine.system,
+      arch: machine.architecture.rawValue,
       pins: pins
     )
   }

@@ -147,6 +147,9 @@ package struct StoredArtifact: Sendable, Equatable, Codable {
     url?.split(separator: "#", maxSplits: 1).dropFirst().first.map { String($0) }
   }
 
+  /// Like `url`, but nil if hosts cannot unpack the download.
+  package var urlForHosts: String? { name.software?.upstream.packing == .bzip2 ? nil : url }
+
   /// Whether the file has not been unpacked yet, so that `digest` is the archive's digest and
   /// `size` is an estimated share of the archive's size.
   package var isInArchive: Bool { member != nil && digest == published }

@@ -89,6 +89,8 @@ package enum FactKey: String, Sendable, CaseIterable {
   case gvisorVersion
   /// The Helm version that renders charts on the operator's machine.
   case helmVersion
+  /// The release of restic, which sends copies off the hosts.
+  case resticVersion
   /// The versions of the presets' charts; empty for minors that are too old.
   case ciliumChart
   case calicoChart

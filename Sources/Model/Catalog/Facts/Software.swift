@@ -19,6 +19,7 @@ package enum Software: String, Sendable, CaseIterable {
   case legacyKata = "kata-legacy"
   case gvisor
   case helm
+  case restic
 
   /// Returns the project that publishes a binary or an archive for hosts.
   package init?(ofFile name: String) {
@@ -213,14 +214,27 @@ package enum Software: String, Sendable, CaseIterable {
         checksums: .sha512File
       )
     case .helm:
-      // Source: helm/helm, scripts/get-helm-4. `{arch}` is the operator's machine: `darwin-arm64`.
+      // Source: helm/helm, scripts/get-helm-4.
       Upstream(
         fact: .helmVersion,
         project: "helm/helm",
         updates: .minors,
         files: [],
-        url: "https://get.helm.sh/helm-v{version}-{arch}.tar.gz",
-        packing: .tarball(member: "{arch}/helm")
+        url: "https://get.helm.sh/helm-v{version}-{system}-{arch}.tar.gz",
+        packing: .tarball(member: "{system}-{arch}/helm")
+      )
+    case .restic:
+      // Source: restic/restic, helpers/build-release-binaries/main.go. It also runs on the operator's
+      // machine.
+      Upstream(
+        fact: .resticVersion,
+        project: "restic/restic",
+        updates: .minors,
+        files: ["restic"],
+        url:
+          "https://github.com/restic/restic/releases/download/v{version}/restic_{version}_{system}_{arch}.bz2",
+        packing: .bzip2,
+        checksums: .list("SHA256SUMS")
       )
     }
   }

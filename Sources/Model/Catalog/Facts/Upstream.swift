@@ -10,6 +10,7 @@ package import Values
 /// |---|---|
 /// | `{version}` | the release without a leading v: `1.9.1-flannel1` |
 /// | `{numbers}` | the release without its suffix: `1.9.1` |
+/// | `{system}` | `linux`, or `darwin` for an operator's Mac |
 /// | `{arch}` | the project's name for the architecture |
 /// | `{file}` | one of `files` |
 package struct Upstream: Sendable {
@@ -29,6 +30,8 @@ package struct Upstream: Sendable {
     case binary
     /// A tar archive with gzip, which has each binary at the path `member`.
     case tarball(member: String)
+    /// A binary with bzip2, which many hosts lack, so only the operator's machine downloads it.
+    case bzip2
     /// An archive that hosts get whole, and unpack.
     case archiveForHosts
   }
@@ -85,9 +88,15 @@ package struct Upstream: Sendable {
   }
 
   /// Replaces the placeholders of a pattern.
-  package static func fill(_ pattern: String, version: String, arch: String, file: String) -> String
-  {
+  package static func fill(
+    _ pattern: String,
+    version: String,
+    system: String = "linux",
+    arch: String,
+    file: String
+  ) -> String {
     pattern.replacing("{version}", with: version)
+      .replacing("{system}", with: system)
       .replacing("{numbers}", with: version.prefix { $0 != "-" })
       .replacing("{arch}", with: arch)
       .replacing("{file}", with: file)

@@ -68,10 +68,14 @@ enum PinModel {
       (text) throws(ParseError) in
       let name: String = String(text.prefix { $0 != "/" })
       try require(name, among: Software.allCases.map(\.rawValue))
+      let machines: [String] = ["linux-amd64", "linux-arm64", "darwin-amd64", "darwin-arm64"]
+      let hosts: [String] = Architecture.allCases.map(\.rawValue)
       let platforms: [String] =
-        name == Software.helm.rawValue
-        ? ["linux-amd64", "linux-arm64", "darwin-amd64", "darwin-arm64"]
-        : Architecture.allCases.map(\.rawValue)
+        switch Software(rawValue: name) {
+        case .helm: machines
+        case .restic: hosts + machines
+        default: hosts
+        }
       try require(text, among: [name] + platforms.map { "\(name)/\($0)" })
       return text
     }

@@ -31,7 +31,7 @@ extension ArtifactStore {
         digest: found.digest,
         size: found.size,
         source: found.path,
-        url: found.url
+        url: found.urlForHosts
       )
       if naming == .archive, let path = found.member, let archive = found.published {
         let member = ArchiveMember(

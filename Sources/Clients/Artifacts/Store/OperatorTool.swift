@@ -36,91 +36,119 @@ package struct OperatorMachine: Sendable, Hashable, CustomStringConvertible {
   package var description: String { "\(system.rawValue)-\(architecture.rawValue)" }
 }
 
-/// Helm, which runs on the operator's machine and never on hosts.
-package enum HelmBinary {
-  static func version(_ pins: Pins) -> String {
-    "v" + pins.version(of: .helm, at: Catalog.standard.newest.minor)
+/// A program that runs on the operator's machine.
+package enum OperatorTool: String, Sendable {
+  case helm
+  case restic
+
+  var software: Software {
+    switch self {
+    case .helm: .helm
+    case .restic: .restic
+    }
   }
 
-  /// Returns Helm's path in a directory source or a bundle, which matches its path in Helm's own
-  /// archive.
-  package static func member(for machine: OperatorMachine) -> String { "\(machine)/helm" }
+  fileprivate var title: String { self == .helm ? "Helm" : rawValue }
+  fileprivate var job: String { self == .helm ? "renders spec.charts" : "reads the repository" }
+
+  func version(_ pins: Pins) -> String {
+    "v" + pins.version(of: software, at: Catalog.standard.newest.minor)
+  }
+
+  /// Returns its path in a directory source or a bundle, which matches that in Helm's own archive.
+  package func member(for machine: OperatorMachine) -> String { "\(machine)/\(rawValue)" }
+
+  /// Returns all paths in a directory source; one for hosts serves an operator's Linux too.
+  fileprivate func members(for machine: OperatorMachine) -> [String] {
+    let isForHosts: Bool = !software.upstream.files.isEmpty
+    guard !isForHosts || machine.system == .linux else { return [member(for: machine)] }
+    return [member(for: machine)]
+      + (isForHosts ? ["\(machine.architecture.rawValue)/\(rawValue)"] : [])
+      + (machine == .current ? [rawValue] : [])
+  }
 }
 
 extension ArtifactStore {
-  /// Returns the path of Helm for `machine`: from a directory, a bundle, the cache or a site.
+  /// Returns the path of a tool for `machine`: from a directory, a bundle, the cache or a site.
   ///
   /// `release` selects the directory of a bundle.
   /// - Throws: `Failure(.artifact)` with the reason of each source.
-  package func helm(
+  package func path(
+    of tool: OperatorTool,
     for machine: OperatorMachine = .current,
     release: KubernetesVersion,
     pins: Pins,
     sources: [ArtifactSource],
     progress: @escaping ArtifactEventSink
   ) async throws -> String {
-    let member = HelmBinary.member(for: machine)
+    let member = tool.member(for: machine)
     let sources = try await opened(sources, for: release)
-    let supplied = supplied([member] + (machine == .current ? ["helm"] : []), in: sources)
+    let supplied = supplied(tool.members(for: machine), in: sources)
     let sites = try sources.compactMap { try downloader(for: $0, progress: progress) }
     // The archive is deleted after unpacking and cannot be checked again, so the directory's name
     // records the pinned digest that it matched.
-    let pin: Pin? = DownloadSite.official.helm(for: machine, pins: pins).pin
+    let pin: Pin? = DownloadSite.official.release(of: tool, for: machine, pins: pins).pin
     let suffix: String = pin.map { "-\($0.digest.short)" } ?? ""
     func cached(_ site: ArtifactDownloader) -> String {
-      "\(cache)/helm/\(HelmBinary.version(pins))\(suffix)/\(site.source.directoryName)/\(member)"
+      "\(cache)/\(tool)/\(tool.version(pins))\(suffix)/\(site.source.directoryName)/\(member)"
     }
     if let path = supplied ?? sites.map(cached).first(where: Files.exists) { return path }
     return try await CacheLock.hold(cache, progress: progress) {
       var reasons: [String] = []
       for site in sites {
-        guard let reason = try await site.fetchHelm(for: machine, pins: pins, to: cached(site))
+        guard let reason = try await site.fetch(tool, for: machine, pins: pins, to: cached(site))
         else {
           return cached(site)
         }
         reasons.append(reason)
       }
-      // Fall back to an older Helm: an offline machine has only what earlier versions of Kubewright
+      // Fall back to an older release: an offline machine has only what earlier versions of Kubewright
       // cached.
-      let isDefault: Bool = pins.versions[Software.helm.rawValue] == nil
-      let copies: [CachedHelm] = cachedHelms(of: sites, for: machine)
-      let wanted: String = HelmBinary.version(pins)
+      let isDefault: Bool = pins.versions[tool.software.rawValue] == nil
+      let copies: [CachedTool] = self.copies(of: tool, from: sites, for: machine)
+      let wanted: String = tool.version(pins)
       if isDefault, let previous = copies.first(where: { $0.hasMatchedPin && $0.version != wanted })
       {
-        await progress(.note("no source has Helm \(wanted), so \(previous.version) is used"))
+        await progress(
+          .note("no source has \(tool.title) \(wanted), so \(previous.version) is used")
+        )
         return "\(previous.directory)/\(member)"
       }
       let unchecked: String? = copies.first { !$0.hasMatchedPin }.map {
-        "; or name \($0.directory) there, whose Helm was never compared with a known digest"
+        "; or name \($0.directory) there, whose \(tool.title) was never compared with a known digest"
       }
       throw Failure(
         .artifact,
-        "no source has Helm \(wanted), which renders spec.charts",
+        "no source has \(tool.title) \(wanted), which \(tool.job)",
         why: reasons.isEmpty ? nil : reasons.joined(separator: "\n"),
         remedy:
-          "unpack \(DownloadSite.official.helm(for: machine, pins: pins).url) in a directory, and add "
+          "unpack \(DownloadSite.official.release(of: tool, for: machine, pins: pins).url) in a directory, and add "
           + "{directory: PATH} to spec.artifacts.sources\(unchecked ?? "")"
       )
     }
   }
 
-  private struct CachedHelm {
+  private struct CachedTool {
     let directory: String
     let version: String
     /// Whether its archive matched the digest that was pinned when it was fetched.
     let hasMatchedPin: Bool
   }
 
-  /// Returns the copies of Helm that the cache has from `sites`, the newest first.
-  private func cachedHelms(of sites: [ArtifactDownloader], for machine: OperatorMachine)
-    -> [CachedHelm]
+  /// Returns the copies of a tool that the cache has from `sites`, the newest first.
+  private func copies(
+    of tool: OperatorTool,
+    from sites: [ArtifactDownloader],
+    for machine: OperatorMachine
+  )
+    -> [CachedTool]
   {
-    Files.names(in: "\(cache)/helm").sorted(by: >).flatMap { name -> [CachedHelm] in
+    Files.names(in: "\(cache)/\(tool)").sorted(by: >).flatMap { name -> [CachedTool] in
       let pinned = name.wholeMatch(of: #/(.+)-[0-9a-f]{8,}/#)
-      return sites.map { "\(cache)/helm/\(name)/\($0.source.directoryName)" }
-        .filter { Files.exists("\($0)/\(HelmBinary.member(for: machine))") }
+      return sites.map { "\(cache)/\(tool)/\(name)/\($0.source.directoryName)" }
+        .filter { Files.exists("\($0)/\(tool.member(for: machine))") }
         .map {
-          CachedHelm(
+          CachedTool(
             directory: $0,
             version: pinned.map { "\($0.1)" } ?? name,
             hasMatchedPin: pinned != nil
@@ -140,13 +168,18 @@ extension ArtifactStore {
 }
 
 extension ArtifactDownloader {
-  /// Puts Helm at `target`, or returns why the site does not have it.
-  fileprivate func fetchHelm(for machine: OperatorMachine, pins: Pins, to target: String)
+  /// Puts the tool at `target`, or returns why the site does not have it.
+  fileprivate func fetch(
+    _ tool: OperatorTool,
+    for machine: OperatorMachine,
+    pins: Pins,
+    to target: String
+  )
     async throws
     -> String?
   {
-    let release = site.helm(for: machine, pins: pins)
-    let stage = "fetch helm \(HelmBinary.version(pins)) for \(machine) (\(source.label))"
+    let release = site.release(of: tool, for: machine, pins: pins)
+    let stage = "fetch \(tool) \(tool.version(pins)) for \(machine) (\(source.label))"
     let start = ContinuousClock.now
     await progress(.started(stage: stage))
     if let reason = try await fetchBinary(of: release, to: target) { return reason }
