@@ -64,6 +64,12 @@ struct VolumeRestore: Sendable {
   /// Puts the received data in place, and binds the volumes that have moved; it can be repeated.
   func place(_ placements: [VolumePlacement], stamp: String) async throws {
     await events(.phase("put volumes in place"))
+    for placement in placements where fleet[placement.host] == nil {
+      let claim: String = TerminalText.escape(placement.copy.claim)
+      await events(
+        .note("warning: \(claim) is not restored, because \(placement.host) has left the spec")
+      )
+    }
     let outcomes: Fleet.Outcomes<[String]> = try await each(placements) {
       try await $0.place($1.map(\.copy.path).distinct, stamp: stamp)
     }
