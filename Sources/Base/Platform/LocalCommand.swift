@@ -50,6 +50,47 @@ package struct LocalCommand: Sendable, Equatable {
     input: String = "",
     takes: (String) async -> Bool = { _ in false }
   ) async throws -> Outcome {
+    try await starting {
+      let result = try await Subprocess.run(
+        configuration,
+        input: .string(input),
+        output: .string(limit: Self.outputLimit),
+        error: .sequence
+      ) { try await Self.lastLines(of: $0.standardError, takes: takes) }
+      return Outcome(
+        exitCode: Self.exitCode(result.terminationStatus),
+        output: result.standardOutput,
+        error: result.closureResult
+      )
+    }
+  }
+
+  /// Like `outcome`, but passes an output of any size to `sink`.
+  package func stream(input: String = "", to sink: ([UInt8]) async throws -> Void) async throws
+    -> Outcome
+  {
+    try await starting {
+      let result = try await Subprocess.run(
+        configuration,
+        input: .string(input),
+        output: .sequence,
+        error: .sequence
+      ) { execution in
+        async let errors: String = Self.lastLines(of: execution.standardError) { _ in false }
+        for try await buffer in execution.standardOutput {
+          try await sink(buffer.withUnsafeBytes { Array($0) })
+        }
+        return try await errors
+      }
+      return Outcome(
+        exitCode: Self.exitCode(result.terminationStatus),
+        output: "",
+        error: result.closureResult
+      )
+    }
+  }
+
+  private var configuration: Subprocess.Configuration {
     // Without COPYFILE_DISABLE, Apple's tar adds a member `._NAME` for each file with attributes.
     var changes: [Environment.Key: String?] = ["LC_ALL": "C", "COPYFILE_DISABLE": "1"]
     for (name, value) in environment { changes[Environment.Key(stringLiteral: name)] = value }
@@ -62,33 +103,34 @@ package struct LocalCommand: Sendable, Equatable {
         allowedDurationToNextStep: .seconds(5)
       )
     ]
+    return Subprocess.Configuration(
+      executable: executable,
+      arguments: Arguments(Array(words.dropFirst())),
+      environment: .inherit.updating(changes),
+      workingDirectory: directory.map { SubprocessBridge.path($0) },
+      platformOptions: options
+    )
+  }
+
+  private static func lastLines(of errors: SubprocessOutputSequence, takes: (String) async -> Bool)
+    async throws -> String
+  {
+    var kept: [String] = []
+    for try await line in errors.strings() {
+      let text = line.last?.isNewline == true ? String(line.dropLast()) : line
+      if text.isEmpty { continue }
+      if await takes(text) { continue }
+      kept.append(text)
+      if kept.count > keptLines { kept.removeFirst() }
+    }
+    return kept.joined(separator: "\n")
+  }
+
+  private func starting(_ run: () async throws -> Outcome) async throws -> Outcome {
     do {
-      let result = try await Subprocess.run(
-        executable,
-        arguments: Arguments(Array(words.dropFirst())),
-        environment: .inherit.updating(changes),
-        workingDirectory: directory.map { SubprocessBridge.path($0) },
-        platformOptions: options,
-        input: .string(input),
-        output: .string(limit: Self.outputLimit),
-        error: .sequence
-      ) { execution in
-        var kept: [String] = []
-        for try await line in execution.standardError.strings() {
-          let text = line.last?.isNewline == true ? String(line.dropLast()) : line
-          if text.isEmpty { continue }
-          if await takes(text) { continue }
-          kept.append(text)
-          if kept.count > Self.keptLines { kept.removeFirst() }
-        }
-        return kept.joined(separator: "\n")
-      }
+      let outcome: Outcome = try await run()
       try Task.checkCancellation()
-      return Outcome(
-        exitCode: Self.exitCode(result.terminationStatus),
-        output: result.standardOutput,
-        error: result.closureResult
-      )
+      return outcome
     } catch let error as SubprocessError {
       try Task.checkCancellation()
       throw Failure(

@@ -80,6 +80,7 @@ package struct PKIBundle: Sendable, Equatable {
   package var otherAuthorities: [AuthorityName: [String]]
   /// The SSH key of the maintenance service; nil unless the spec needs a generated one.
   package var serviceKey: ServiceKey?
+  package var offsiteKey: OffsiteKey?
   /// The leaves that had expired before this run renewed them.
   package var expiredLeaves: Set<LeafName> = []
   /// The leaf certificates that are still signed by a lost CA.
@@ -97,6 +98,7 @@ package struct PKIBundle: Sendable, Equatable {
     encryptionKeys: [EncryptionKey] = [],
     otherAuthorities: [AuthorityName: [String]] = [:],
     serviceKey: ServiceKey? = nil,
+    offsiteKey: OffsiteKey? = nil,
     identity: Digest? = nil
   ) {
     self.authorities = authorities
@@ -107,6 +109,7 @@ package struct PKIBundle: Sendable, Equatable {
     self.encryptionKeys = encryptionKeys
     self.otherAuthorities = otherAuthorities
     self.serviceKey = serviceKey
+    self.offsiteKey = offsiteKey
     self.identity = identity
   }
 

@@ -31,6 +31,7 @@ package enum PKIChange: Sendable, Equatable, CustomStringConvertible {
   case newServiceAccountKey(KeyAlgorithm)
   case newEncryptionKey(String)
   case newServiceKey
+  case newOffsiteKey
   case newLeaf(LeafName, AuthorityName)
   case reissuedLeaf(LeafName, faults: [String])
   /// An external CA has to sign the certificate.
@@ -47,6 +48,7 @@ package enum PKIChange: Sendable, Equatable, CustomStringConvertible {
       "service account key: new (\(algorithm.rawValue))"
     case .newEncryptionKey(let name): "secrets encryption key \(name): new"
     case .newServiceKey: "SSH key of the maintenance service: new (ed25519)"
+    case .newOffsiteKey: "key of the copies off the hosts: new"
     case .newLeaf(let name, let authority):
       "\(name): new certificate, signed by the \(authority.rawValue) CA"
     case .reissuedLeaf(let name, let faults):

@@ -25,6 +25,7 @@ struct PKIDraftBuilder {
     let serviceAccount = try completeServiceAccount()
     let encryption = try completeEncryptionKeys()
     let serviceKey: ServiceKey? = try completeServiceKey()
+    let offsiteKey: OffsiteKey? = try completeOffsiteKey()
     let leaves = try await completeLeaves(authorities)
     var outcome = PKIOutcome(
       bundle: PKIBundle(
@@ -36,6 +37,7 @@ struct PKIDraftBuilder {
         encryptionKeys: encryption,
         otherAuthorities: try reading.otherAuthorities(at: issuance.now()),
         serviceKey: serviceKey,
+        offsiteKey: offsiteKey,
         identity: try reading.identity()
       ),
       changes: changes
@@ -83,6 +85,15 @@ struct PKIDraftBuilder {
     let key: ServiceKey = ServiceKey()
     newFiles.append(.secret(PKIPath.serviceKey, key.file))
     changes.append(.newServiceKey)
+    return key
+  }
+
+  private mutating func completeOffsiteKey() throws -> OffsiteKey? {
+    guard cluster.offsite != nil else { return nil }
+    if let key = try reading.offsiteKey() { return key }
+    let key = OffsiteKey()
+    newFiles.append(.secret(PKIPath.offsiteKey, key.file))
+    changes.append(.newOffsiteKey)
     return key
   }
 

@@ -122,6 +122,7 @@ package struct PKIStore: Sendable {
         encryptionKeys: try reading.encryptionKeys(),
         otherAuthorities: try reading.otherAuthorities(at: issuance.now()),
         serviceKey: try reading.serviceKey(of: cluster),
+        offsiteKey: try reading.offsiteKey(),
         identity: try reading.identity()
       ),
       changes: []

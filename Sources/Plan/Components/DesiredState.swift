@@ -19,7 +19,7 @@ package enum DesiredState {
     RuntimePrograms.self, Handlers.self, Containerd.self,
     CRIO.self, Docker.self, InstalledPodNetwork.self, Firewalld.self, Kubelet.self,
     PreloadedImages.self, PodRoutes.self, VirtualIP.self, KubeProxy.self, KubeRouter.self,
-    Crictl.self, MaintenanceService.self, MemberCredentials.self,
+    Crictl.self, Offsite.self, MaintenanceService.self, MemberCredentials.self,
   ]
 
   /// Returns all resources of the host.

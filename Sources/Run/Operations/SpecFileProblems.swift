@@ -64,6 +64,11 @@ package struct SpecFileProblems: Sendable {
       if named.contains(where: { $0.path == cluster.audit.policyFile }) {
         warnings += try files.checkAuditPolicy(of: cluster)
       }
+      if let offsite = cluster.offsite,
+        named.contains(where: { $0.path == offsite.credentialsFile })
+      {
+        try check { _ = try OffsiteCredentials(offsite, in: files) }
+      }
       // This is not an error, because some proxies take a token as the user's name.
       if let path = cluster.network.httpProxy?.login?.passwordFile,
         named.contains(where: { $0.path == path }),

@@ -162,7 +162,7 @@ import Values
     var expected: Set<Software> = Set(Software.allCases).subtracting([.kubernetes, .helm])
     if architecture != .amd64 { expected.remove(.legacyKata) }
     #expect(Set(releases.compactMap { $0.names[0].software }) == expected)
-    #expect(releases.contains { $0.names == [.helm] })
+    #expect(releases.contains { $0.names == [ArtifactName(rawValue: "helm")] })
     for release in releases {
       #expect(Catalog.standard.publication(of: release.url) != nil, "\(release.url)")
       // Their publishers serve no checksums.

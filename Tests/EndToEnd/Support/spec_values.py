@@ -226,6 +226,7 @@ EXCLUDED = {
         "etcd.snapshots.copyState",
         "host.join",
         "maintenance.service",
+        "offsite",
     ],
     "needs images or binaries that the lab lacks": [
         "addons.images",

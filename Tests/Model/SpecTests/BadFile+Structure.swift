@@ -11,7 +11,7 @@ extension BadFile {
         ("  network:", "  netwrk:")
       ],
       expected: [
-        "c.yaml:10:3: error: spec.netwrk: is unknown (allowed: kubernetes, upgrade, maintenance, controlPlane, network, pki, secretsEncryption, audit, etcd, artifacts, registries, addons, manifests, charts, hostDefaults, groups, hosts, hostsFrom); did you mean 'network'?"
+        "c.yaml:10:3: error: spec.netwrk: is unknown (allowed: kubernetes, upgrade, maintenance, controlPlane, network, pki, secretsEncryption, audit, etcd, offsite, artifacts, registries, addons, manifests, charts, hostDefaults, groups, hosts, hostsFrom); did you mean 'network'?"
       ]
     ),
     Self(
@@ -38,7 +38,7 @@ extension BadFile {
         ("  network:", "  podCIDR: 10.1.0.0/16\n  network:")
       ],
       expected: [
-        "c.yaml:10:3: error: spec.podCIDR: is unknown here: it belongs in spec.network (allowed: kubernetes, upgrade, maintenance, controlPlane, network, pki, secretsEncryption, audit, etcd, artifacts, registries, addons, manifests, charts, hostDefaults, groups, hosts, hostsFrom)"
+        "c.yaml:10:3: error: spec.podCIDR: is unknown here: it belongs in spec.network (allowed: kubernetes, upgrade, maintenance, controlPlane, network, pki, secretsEncryption, audit, etcd, offsite, artifacts, registries, addons, manifests, charts, hostDefaults, groups, hosts, hostsFrom)"
       ]
     ),
     Self(

@@ -37,7 +37,8 @@ import Values
   @Test(arguments: [
     "/", "/etc", "/etc/ssh", "/var", "/var/lib/kubelet/pods", "/srv/../root", "/srv/link",
     "/home/a",
-    "/home/a/.ssh", "/opt/local-path-provisioner", "/srv/a b/inner", "/srv/file", "srv/lib",
+    "/home/a/.ssh", "/var/lib/kubewright-maintenance", "/var/lib/kubewright-offsite/cache",
+    "/opt/local-path-provisioner", "/srv/a b/inner", "/srv/file", "srv/lib",
     "/srv/x\n/etc",
   ])
   func aClaimCannotNameOtherFiles(path: String) async throws {

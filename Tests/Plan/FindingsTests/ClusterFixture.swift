@@ -13,7 +13,7 @@ struct ClusterFixture {
   private var lines: [String: String] = [:]
 
   /// `workers` have no etcd.
-  init(workers: [String] = []) {
+  init(workers: [String] = [], offsite: OffsiteSpec? = nil) {
     let hosts = ["a", "b", "c"].enumerated().map { index, name in
       HostSpec(
         name: name,
@@ -22,12 +22,13 @@ struct ClusterFixture {
         roles: workers.contains(name) ? [.worker] : [.etcd, name == "a" ? .controlPlane : .worker]
       )
     }
-    let cluster = ClusterSpec(
+    var cluster = ClusterSpec(
       name: "test",
       kubernetes: KubernetesSpec(version: KubernetesVersion(1, 34, 3)),
       controlPlane: ControlPlaneSpec(),
       hosts: hosts
     )
+    cluster.offsite = offsite
     evidence = Evidence(cluster, hosts: hosts.map(HostEvidence.init))
     for host in hosts {
       say(

@@ -217,6 +217,12 @@ struct RuleTests {
       $0.loseAPI()
     },
     Case("snapshot-failed b", b: "unit kubewright-etcd-snapshot.service failed unknown"),
+    Case("", b: "offsite 1000 failed"),
+    Case("offsite-late b") {
+      $0 = ClusterFixture(offsite: OffsiteSpec())
+      $0.say("b", "offsite 1000 failed")
+      $0.say("c", "offsite 1")
+    },
     Case("api-server-down a") {
       $0.loseAPI()
       $0.say("b", "link 10.0.0.1:6443 refused")

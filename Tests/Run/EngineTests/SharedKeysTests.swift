@@ -56,6 +56,6 @@ import Values
     let record = Recording()
     try await api(["system:node:a", "system:node:ab"], record).revokeRights(of: "a")
     let left = await record.entries
-    #expect(left == ["system:node:ab", "system:node:ab", "system:node:ab"])
+    #expect(left == Array(repeating: "system:node:ab", count: 4))
   }
 }

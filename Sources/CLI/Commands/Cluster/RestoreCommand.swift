@@ -21,6 +21,7 @@ struct RestoreCommand: ConsoleCommand {
       a claim's local volume is missing afterwards, the exit code is 1.
 
         kubewright restore my-cluster.backup   # also restores the spec and the keys
+        kubewright restore s3:https://…        # likewise, from offsite.repository
         kubewright restore etcd-DATE.db        # likewise, beside its etcd-DATE.state
         kubewright restore --from node-2       # the others are permanently lost
         kubewright restore --from node-2 \\
@@ -36,7 +37,7 @@ struct RestoreCommand: ConsoleCommand {
 
   @Argument(
     help: ArgumentHelp(
-      "The file that `kubewright backup` wrote, or a snapshot beside its .state file.",
+      "A file of `kubewright backup`, REPOSITORY[@TIME], or a snapshot beside its .state file.",
       valueName: "backup"
     )
   )
@@ -93,7 +94,8 @@ struct RestoreCommand: ConsoleCommand {
       throw ValidationError("--undo takes neither a backup nor --from")
     }
     guard undo || (backup == nil) != (from == nil) else {
-      throw ValidationError("name a backup, or a surviving member with --from, but not both")
+      let both: String = backup == nil ? "" : ", but not both"
+      throw ValidationError("name a backup, or a surviving member with --from\(both)")
     }
     guard !keysOnly || backup != nil else {
       throw ValidationError("--keys-only needs a backup")
@@ -109,18 +111,18 @@ struct RestoreCommand: ConsoleCommand {
     guard let backup else {
       return try await restore(RestoreInput(host: from ?? "", snapshot: snapshot), console)
     }
-    let files = try RestoreFiles(backup)
+    let origin: Origin =
+      try OffsiteSource(backup).map(Origin.repository) ?? .files(RestoreFiles(backup), name: backup)
     let secret = try passphrase.existing()
     try await SecretDirectory.with(besideSpec: spec.path) { directory in
-      let (kind, volumes) = try await files.unpack(
-        into: directory,
-        passphrase: secret,
-        needsData: !keysOnly
-      )
+      let (kind, input) = try await unpack(origin, into: directory, secret, console)
       func restoreBackup() async throws {
-        var input = try RestoreInput(backup: backup, unpackedIn: directory, kind: kind)
-        if !withoutVolumes { input.volumes = volumes }
-        try await restore(input, in: directory, sharingWith: kind == .pair ? secret : nil, console)
+        try await restore(
+          input(),
+          in: directory,
+          sharingWith: kind == .pair ? secret : nil,
+          console
+        )
       }
       if dryRun, access(spec.path, F_OK) != 0 {
         throw Failure(
@@ -164,6 +166,43 @@ struct RestoreCommand: ConsoleCommand {
     }
   }
 
+  private enum Origin {
+    case files(RestoreFiles, name: String)
+    case repository(OffsiteSource)
+  }
+
+  /// Puts the keys and the spec into `directory`; `input` adds the data, and needs a spec.
+  private func unpack(
+    _ origin: Origin,
+    into directory: String,
+    _ secret: Sensitive,
+    _ console: Console
+  ) async throws -> (kind: RestoreFiles.Kind, input: () async throws -> RestoreInput) {
+    switch origin {
+    case .files(let files, let name):
+      let (kind, volumes) =
+        try await files.unpack(into: directory, passphrase: secret, needsData: !keysOnly)
+      func input() throws -> RestoreInput {
+        var input = try RestoreInput(backup: name, unpackedIn: directory, kind: kind)
+        if !withoutVolumes { input.volumes = volumes }
+        return input
+      }
+      return (kind, input)
+    case .repository(let copies):
+      let reader: OffsiteReader = try await spec.reader(of: copies, console)
+      try await reader.unpackKeys(into: directory, passphrase: secret)
+      func input() async throws -> RestoreInput {
+        let state: StateDirectory? = again ? nil : try await spec.state(console)
+        return try await reader.input(
+          in: directory,
+          withVolumes: !withoutVolumes,
+          continuing: state
+        )
+      }
+      return (.pair, input)
+    }
+  }
+
   /// Restores the cluster and, with `secret`, shares the state again, so that the copies on new
   /// hosts include the credentials.
   private func restore(
@@ -197,7 +236,11 @@ struct RestoreCommand: ConsoleCommand {
           }
         }
         if let warning = try session.keylessCopies() { await console.say(warning) }
-        return try await outcome.report(.text, console, achieved: "has restored etcd's data")
+        // A copy needs the shared state.
+        let tried: ApplyOperation.Outcome =
+          try await session.state.shared() == nil
+          ? outcome : OffsiteTrial(session, timeout: spec.healthLimit).adding(to: outcome)
+        return try await tried.report(.text, console, achieved: "has restored etcd's data")
       }
       try await operation.dryRun { await console.out(plan: RestoreText.lines($0)) }
       await console.say("this was a dry run: nothing was changed")

@@ -156,7 +156,8 @@ struct UpCommand: ConsoleCommand {
       throw error
     }
     if case .declined = outcome {} else { try await ServiceSharing(session).shareWithDraftedKey() }
-    try await outcome.report(output, console)
+    try await OffsiteTrial(session, timeout: arguments.spec.healthLimit).adding(to: outcome)
+      .report(output, console)
     guard case .applied(let plan, _, _) = outcome else { return }
     if !plan.credentials.isEmpty,
       let reminder = try await CertificatesOperation(session).reminder()

@@ -26,7 +26,12 @@ struct VolumeCommand: ConsoleCommand {
   )
   var claims: [String]
 
-  @Option(help: ArgumentHelp("Take the data from this backup.", valueName: "backup"))
+  @Option(
+    help: ArgumentHelp(
+      "Take the data from this file, or from REPOSITORY[@TIME].",
+      valueName: "backup"
+    )
+  )
   var from: String?
 
   @Option(
@@ -53,11 +58,13 @@ struct VolumeCommand: ConsoleCommand {
 
   func run(_ console: Console) async throws {
     var request = try VolumeOperation.Request(claims: claims, to: to)
-    if let from {
+    if let copies = try from.flatMap(OffsiteSource.init) {
+      request.source = .repository(try await spec.reader(of: copies, console))
+    } else if let from {
       let files = try RestoreFiles(from)
       let secret: Sensitive = try passphrase.existing()
-      request.backup = try await SecretDirectory.with(besideSpec: spec.path) {
-        try await files.unpack(into: $0, passphrase: secret, needsData: false).volumes
+      request.source = try await SecretDirectory.with(besideSpec: spec.path) {
+        .file(try await files.unpack(into: $0, passphrase: secret, needsData: false).volumes)
       }
     }
     try await spec.session(

@@ -224,6 +224,18 @@ struct SpecOptions: ParsableArguments {
     }
   }
 
+  /// Returns the reader of a repository, which also works before the spec is back.
+  func reader(of copies: OffsiteSource, _ console: Console) async throws -> OffsiteReader {
+    let progress = Progress(console: console)
+    return try await OffsiteReader(
+      copies,
+      for: try? await source.read(source.text(), nil, showsWarnings: false).spec,
+      artifacts: ArtifactStore(cache: cacheDirectory() + "/artifacts"),
+      events: { await progress.show($0) },
+      progress: { await progress.show($0) }
+    )
+  }
+
   func state(_ console: Console) async throws -> StateDirectory {
     try await checkOptions(console)
     return StateDirectory(besideSpec: path, cluster: try await source.clusterName(console))

@@ -52,6 +52,7 @@ enum ClusterModel {
       PKIModel.secretsEncryption,
       audit,
       LifecycleModel.etcd,
+      OffsiteModel.offsite,
       artifacts,
       RegistryModel.registries,
       AddonsModel.addons,

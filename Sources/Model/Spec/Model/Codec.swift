@@ -32,7 +32,7 @@ package struct Codec<Value: Sendable>: Sendable {
 
 /// Why a text is not valid for its key.
 package struct ParseError: Error {
-  let message: String
+  package let message: String
   let allowed: [String]
   let suggestion: String?
 

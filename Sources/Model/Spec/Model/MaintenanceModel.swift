@@ -50,7 +50,7 @@ enum MaintenanceModel {
     ) { "Runs on each machine, and prints the provider ID for a cloud's controller." },
   ]
 
-  private static let publicKey: Codec<String> = .text(
+  static let publicKey: Codec<String> = .text(
     "a public SSH key",
     example: "ssh-ed25519 AAAAC3NzaC1lZDI1NTE5AAAAIAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAAA",
     pattern: "^[a-z0-9@.-]+[ \\t]+[A-Za-z0-9+/=]+([ \\t].*)?\\s*$",

@@ -41,7 +41,9 @@ struct ExampleWriter {
     let other = spec.controlPlane.endpoint == nil ? NetworkRules.endpoint : AccessRules.virtualIP
     guard spec.isEKS else { return [ControlPlaneRules.eks, other] }
     return [NetworkRules.endpoint, SpecPath.host(0)["nodeInterface"], MaintenanceRules.maintenance]
-      + ControlPlaneRules.ownKeys + [SpecPath("spec", "kubernetes", "providerID")]
+      + ControlPlaneRules.ownKeys + [
+        OffsiteModel.path, SpecPath("spec", "kubernetes", "providerID"),
+      ]
       + (spec.isHybrid ? ControlPlaneRules.instanceKeys : [ControlPlaneRules.eks["hybrid"]])
   }
 

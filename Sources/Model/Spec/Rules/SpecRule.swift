@@ -21,6 +21,7 @@ struct SpecRule: Sendable {
     + SettingNeedRules.all
     + SuppliedBinaryRules.all + RegistryRules.all + AddonRules.all + ChartRules.all
     + PresetRules.all + AccessRules.all + SecurityRules.all + MaintenanceRules.all
+    + OffsiteRules.all
 }
 
 extension ClusterSpec {

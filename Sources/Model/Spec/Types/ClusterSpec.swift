@@ -28,6 +28,7 @@ package struct ClusterSpec: Sendable, Equatable {
   package var hosts: [HostSpec]
   package var openGroups: [OpenGroup] = []
   @Boxed package var maintenance: MaintenanceSpec = MaintenanceSpec()
+  @Boxed package var offsite: OffsiteSpec? = nil
   @Boxed var postponed = PostponedChecks()
   var places: KeyLocations = KeyLocations()
   var omitted = OmittedKeys()
@@ -354,6 +355,7 @@ extension ClusterSpec {
       spec.maintenance.service?.passphraseFile = service.passphraseFile.map(resolved)
     }
     spec.pki.userAuthorities = pki.userAuthorities.map(resolved)
+    spec.offsite?.credentialsFile = offsite?.credentialsFile.map(resolved)
     spec.audit.policyFile = audit.policyFile.map(resolved)
     if let login = network.httpProxy?.login {
       spec.network.httpProxy?.login?.passwordFile = resolved(login.passwordFile)

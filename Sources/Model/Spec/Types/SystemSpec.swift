@@ -91,6 +91,7 @@ extension ClusterSpec {
       (network.httpProxy?.login?.passwordFile, "spec.network.httpProxy.login.passwordFile"),
       (maintenance.service?.identityFile, "spec.maintenance.service.identityFile"),
       (maintenance.service?.passphraseFile, "spec.maintenance.service.passphraseFile"),
+      (offsite?.credentialsFile, "spec.offsite.credentialsFile"),
     ].compactMap { path, key in path.map { NamedFile(path: $0, key: key) } }
     var seen: Set<String> = []
     return (files + authorities + others).filter {

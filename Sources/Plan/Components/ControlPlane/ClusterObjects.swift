@@ -32,7 +32,8 @@ package enum ClusterObjects {
     var objects: [ClusterObject] = [kubeletAccess(minor)] + ofHandlers
     if Admission.usesPodSecurityPolicy(cluster) { objects += PodSecurityPolicies.objects(minor) }
     objects += InstalledPodNetwork.objects(cluster) + ReservedNodePorts.objects(cluster)
-    return objects + KubeRouter.objects(cluster) + WorkerRBAC.bindings(cluster, keeping: keeping)
+    objects += KubeRouter.objects(cluster) + Offsite.objects(cluster)
+    return objects + WorkerRBAC.bindings(cluster, keeping: keeping)
   }
 
   /// Gives the API server access to kubelets.

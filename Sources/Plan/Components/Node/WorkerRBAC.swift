@@ -3,14 +3,16 @@
 package import Spec
 import Values
 
-/// The permissions of kube-proxy and of the pod network's daemons, which authenticate as their
-/// node.
+/// The permissions of kube-proxy, the pod network's daemons and the copies off the hosts, which
+/// authenticate as their node.
 ///
 /// So NodeRestriction limits their writes to that node. Bindings name each node instead of the
 /// group `system:nodes`, because a certificate stays valid when its host leaves.
 package enum WorkerRBAC {
   /// The bindings that a cluster can have; every cluster has the first.
-  package static let bindingNames: [String] = ([KubeProxy.name] + daemons).map(bindingName)
+  package static let bindingNames: [String] = ([KubeProxy.name] + daemons + [Offsite.name]).map(
+    bindingName
+  )
 
   /// The daemons for which Kubewright creates a ClusterRole.
   package static let daemons: [String] = [CNIType.flannel.rawValue, KubeRouter.name]
@@ -37,10 +39,12 @@ package enum WorkerRBAC {
     let used: [String] = [cluster.network.cni.rawValue, cluster.network.policy.rawValue]
     // This binding always exists, because a disabled kube-proxy runs until its replacement works.
     return [binding(KubeProxy.name, to: "system:node-proxier")]
-      + daemons.filter { used.contains($0) }.map { binding($0, to: "kubewright:\($0)") }
+      + (daemons.filter(used.contains) + (cluster.offsite == nil ? [] : [Offsite.name])).map {
+        binding($0, to: "kubewright:\($0)")
+      }
   }
 
-  /// Returns the ClusterRole of one of `daemons`.
+  /// Returns the ClusterRole of a service.
   static func role(_ daemon: String, _ rules: [JSONValue], binary: String, in cluster: ClusterSpec)
     -> ClusterObject
   {

@@ -188,9 +188,10 @@ copy_volumes() (
   renew_lease "$name"
 )
 
-# send_copy RUN NUMBER prints the copy as an archive.
+# send_copy RUN NUMBER prints the copy as an archive, in which a file that has not changed has the same bytes each time.
 send_copy() (
-  exec 8<"$copies/$1" && flock -s 8 && cd "$copies/$1/$2/data" && pack . && renew_lease "$1"
+  exec 8<"$copies/$1" && flock -s 8 && cd "$copies/$1/$2/data" \
+    && pack --pax-option=exthdr.name=%d/PaxHeaders/%f,delete=atime,delete=ctime . && renew_lease "$1"
 )
 
 # send_volume PATH prints a volume that no pod uses as an archive.

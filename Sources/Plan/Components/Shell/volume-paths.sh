@@ -24,7 +24,7 @@ is_system_path() (
   for own in $(readlink -m /bin /boot /dev /etc /lib /lib32 /lib64 /proc /root /run /sbin /sys /usr /opt/cni /opt/kata \
     /var/backups /var/cache /var/log /var/spool /var/lib/cloud /var/lib/cni /var/lib/containerd /var/lib/containers \
     /var/lib/docker /var/lib/dpkg /var/lib/etcd /var/lib/etcd-snapshots /var/lib/kubelet /var/lib/kubewright \
-    /var/lib/rpm /var/lib/sss /var/lib/systemd) $(readlink -e /mnt/flash /persist); do
+    /var/lib/kubewright-maintenance /var/lib/kubewright-offsite /var/lib/rpm /var/lib/sss /var/lib/systemd) $(readlink -e /mnt/flash /persist); do
     case ${1%/}/ in "$own"/*) exit 0 ;; esac
     case $own in "${1%/}"/*) exit 0 ;; esac
   done

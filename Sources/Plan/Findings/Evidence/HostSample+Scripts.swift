@@ -42,6 +42,7 @@ extension HostSample {
       certificates += ["peer", "server"].map { "/etc/etcd/pki/\($0).crt" }
       others += ["etcd_files \(HostSnapshot.directory)", "slow_syncs 5 && slow_syncs 1"]
     }
+    if cluster.offsite != nil { others.append("offsite_copies") }
     if host.roles.contains(.controlPlane) {
       certificates += [
         "apiserver", "apiserver-etcd-client", "apiserver-kubelet-client", "front-proxy-client",

@@ -56,6 +56,9 @@ package struct HostSample: Sendable {
   /// The time of the last off-host snapshot copy (0 if there is none), and whether the copy
   /// included the encrypted keys.
   private(set) var lastCopy: (time: Int, hasKeys: Bool)?
+  /// When the host has last sent everything to the repository, or else got its settings, and why
+  /// the last run has failed, if it has.
+  private(set) var offsite: (time: Int, error: String)?
   /// One for each file system.
   private(set) var disks: [Disk] = []
   /// The mount point of each device's file system root.
@@ -128,6 +131,8 @@ package struct HostSample: Sendable {
       }
     case ("copied", 2):
       lastCopy = numbers.first.map { (time: $0, hasKeys: words[1] == "data+keys") }
+    case ("offsite", 1...):
+      offsite = numbers.first.map { (time: $0, error: words.dropFirst().joined(separator: " ")) }
     case ("certificate", 2...):
       let pem = words.dropFirst().joined(separator: " ").replacing(",", with: "\n")
       let end = CertificateFacts(pem: Array(pem.utf8))?.notAfter.timeIntervalSince1970

@@ -229,6 +229,14 @@ etcd_files() {
   [ ! -f "$1/.copied" ] || printf 'copied %s %s\n' "$(stat -c %Y "$1/.copied")" "$(head -n 1 "$1/.copied")"
 }
 
+offsite_copies() {
+  set -- /var/lib/kubewright-offsite/sent /var/lib/kubewright-offsite/settings
+  [ -e "$1" ] || shift
+  [ -e "$1" ] || return 0
+  error=$(head -c 500 "${1%/*}/error" 2>/dev/null)
+  printf 'offsite %s %s\n' "$(stat -c %Y "$1")" "${error:-$(systemctl is-failed kubewright-offsite.service | grep -x failed)}"
+}
+
 # with_origin: adds to each panic of Go the first function of its trace that is not Go's own. containerd has two
 # databases, so it also marks a trace that passes through the one of its snapshots.
 with_origin() {

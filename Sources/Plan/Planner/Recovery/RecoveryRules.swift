@@ -93,7 +93,8 @@ enum RecoveryRules {
         ![.start, .restart, .reload].contains(change.action) && !credentials.contains(change.id)
           && (change.action == .remove || !ServerTrust.isAuthority(change.id))
           && (change.action != .update
-            || !MaintenanceService.isKeyFromState(change.id, in: observedState.cluster))
+            || !MaintenanceService.isKeyFromState(change.id, in: observedState.cluster)
+              && !Offsite.isKeyFromState(change.id))
       }.map { "\(host.host): \($0.action.rawValue) \($0.id)" }
     }
     others += plan.leaving.map { "remove the host \($0.host)" }

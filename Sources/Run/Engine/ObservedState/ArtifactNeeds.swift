@@ -23,6 +23,7 @@ extension ClusterSpec {
       pins: pins,
       needed: (manages(.servers) ? ArtifactName.hostBinaries + etcdTools : workerBinaries)
         + chosenBinaries + runtimes(for: architecture, facts: facts)
+        + (offsite != nil && architecture != .x86 ? [ArtifactName.restic] : [])
         + policyBinaries(for: architecture) + serviceBinaries(for: architecture, facts: facts)
     )
     if architecture == .x86 { request.mixedHosts = MixedHosts(among: facts ?? recorded) }
@@ -101,7 +102,7 @@ extension ClusterSpec {
     let hasShim = Catalog.standard.has(.dockershim, at: kubernetes.version.minor)
     var others: [ArtifactName] = usesDocker && !hasShim ? [.criDockerd] : []
     if hosts(with: .worker).contains(where: \.runtime.hasCrictl) { others.append(.crictl) }
-    if hosts.contains(where: \.system.hasKubectl) { others.append(.kubectl) }
+    if offsite != nil || hosts.contains(where: \.system.hasKubectl) { others.append(.kubectl) }
     return (network.podNetwork?.binaries ?? []).map(ArtifactName.init(rawValue:))
       + others
   }

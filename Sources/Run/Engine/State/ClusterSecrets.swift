@@ -35,6 +35,7 @@ package struct ClusterSecrets {
       if let bytes = read(login.passwordFile) { add(line: bytes) }
     }
     if let shared = try? state?.shared() { values.append(Sensitive(Array(shared.key))) }
+    if let path = cluster.offsite?.credentialsFile, let bytes = read(path) { add(settings: bytes) }
     var seen: Set<String> = []
     for file in cluster.hosts.flatMap(\.system.files) {
       let source = "\(file.isSecret) \(file.decrypts) \(file.from ?? file.content ?? "")"

@@ -45,7 +45,7 @@ extension StateDirectory {
     }
     return RecoveryReadiness(
       hosts,
-      hasCopyCommand: cluster.etcd.snapshots.copy != nil,
+      hasCopyCommand: cluster.etcd.snapshots.copy != nil || cluster.offsite != nil,
       backupTime: backupMark?.time,
       keys: keyCopies,
       folder: path,

@@ -18,12 +18,14 @@ struct SnapshotCopyProbe: Sendable {
 
   /// Returns a check for each host that has tried the command.
   func run(_ observedState: ObservedState) async throws -> [Check] {
-    guard session.cluster.etcd.snapshots.copy != nil, try session.state.read().triesCopy == true
-    else { return [] }
+    let tries: Bool =
+      try session.cluster.etcd.snapshots.copy != nil && session.state.read().triesCopy == true
+    guard tries || session.cluster.offsite != nil else { return [] }
     let hosts: [String] = session.cluster.hosts(with: .etcd).map(\.name)
       .filter { observedState.skipped[$0] == nil }
     try await session.state.confirmLock()
     try await shareState(with: hosts, observedState)
+    guard tries else { return [] }
     let fleet: Fleet = session.stateReader.guardedFleet()
     var checks: [Check] = []
     // One at a time, because all of them may write to the same place.
@@ -38,7 +40,7 @@ struct SnapshotCopyProbe: Sendable {
   ///
   /// The upload is forced even without changes if an etcd host has missed the last version.
   private func shareState(with hosts: [String], _ observedState: ObservedState) async throws {
-    guard session.cluster.etcd.snapshots.copiesState else { return }
+    guard session.cluster.copiesState else { return }
     guard var record = try session.state.shared() else {
       // Discard the shared state on hosts that were down when `state recover` ended the sharing.
       // They would keep copying that obsolete state.
@@ -70,7 +72,7 @@ struct SnapshotCopyProbe: Sendable {
       return nil
     }
     if !session.cluster.etcd.snapshots.copiesState {
-      let advice: String = "see etcd.snapshots.copyState in docs/offsite.md"
+      let advice: String = "see docs/snapshot-copies.md"
       await session.events(.note("\(host) copies snapshots without their keys; \(advice)"))
     }
     return Check(area: "copy", subject: host, passed: true, detail: "copied \(word)")
@@ -98,7 +100,7 @@ struct SnapshotCopyProbe: Sendable {
 extension ClusterSession {
   /// Returns a warning if the spec wants copies of a state that is not shared.
   package func keylessCopies() throws -> String? {
-    guard cluster.etcd.snapshots.copiesState, try state.shared() == nil else { return nil }
+    guard cluster.copiesState, try state.shared() == nil else { return nil }
     return "warning: the copies of snapshots lack their keys until you run `kubewright state share`"
   }
 }

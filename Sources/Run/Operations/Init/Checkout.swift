@@ -13,7 +13,7 @@ package struct Checkout: Sendable {
   static let secrets: [String] = [
     ".kubewright/", "*.backup", "etcd*.db", "etcd-*.state", "before-*.db", "/passphrase",
     "/kubeconfig", "*.kubeconfig", "admin.conf", "kube-vip.conf", "rclone.conf", "*.password",
-    "*.key", "/token", "/inventory.json", "/keys/", "/out/", "*.secret.yaml",
+    "*.key", "/token", "/inventory.json", "/keys/", "/out/", "*.secret.yaml", "offsite.env",
   ]
 
   /// Absolute, with a trailing slash.

@@ -108,6 +108,10 @@ package struct RecoveryPlan: Sendable {
         "  that machine's SSH key: remove it from authorized_keys on every host", "",
         "Next: `kubewright kubeconfig --merge`, and \(sharing).",
       ] + absent.map { "\($0) still has the lost CAs: when it returns, run `kubewright up`." }
-    return (lines + stranded).joined(separator: "\n")
+    let copies: [String] =
+      cluster.offsite.map {
+        ["Name a new offsite.repository: the hosts' new passwords do not open \($0.repository)."]
+      } ?? []
+    return (lines + copies + stranded).joined(separator: "\n")
   }
 }

@@ -15,6 +15,8 @@ package struct RestoreInput: Sendable {
   private let directory: String?
   /// Whether the data and the keys come from one file, and so from one cluster.
   private(set) var cameWithKeys: Bool = false
+  /// Whether the keys are of a later time than the data, and so may name a later release.
+  var hasLaterKeys: Bool = false
   /// nil if all volumes stay as they are.
   package var volumes: BackupVolumes?
 
@@ -47,7 +49,8 @@ package struct RestoreInput: Sendable {
 
   /// Returns the release that has last used the data, if recorded.
   func release(_ record: RestoreRecord) throws -> KubernetesVersion? {
-    if case .member = source { record.former.release } else { try copy?.etcd().release }
+    if case .member = source { return record.former.release }
+    return hasLaterKeys ? nil : try copy?.etcd().release
   }
 
   /// Returns the reader for use before the user confirms; a new machine reads the backup's
@@ -83,5 +86,7 @@ package struct RestoreInput: Sendable {
       try session.state.install(backup: copy, for: session.cluster.hosts)
     }
     try session.stateReader.store.recallEncryptionKeys(named: data.keys, withBackup: copy?.path)
+    guard let copy else { return }
+    try PKIStore(directory: session.state.pki).recallOffsiteKey(from: PKIStore(directory: copy.pki))
   }
 }

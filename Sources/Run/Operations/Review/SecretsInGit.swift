@@ -31,7 +31,7 @@ package enum SecretsInGit {
     let hosts: [HostSpec] = cluster.hosts + cluster.openGroups.map(\.template)
     var files: [String?] = [
       cluster.network.httpProxy?.login?.passwordFile, cluster.maintenance.service?.identityFile,
-      cluster.maintenance.service?.passphraseFile,
+      cluster.maintenance.service?.passphraseFile, cluster.offsite?.credentialsFile,
     ]
     for registry in cluster.registries { files.append(registry.login?.passwordFile) }
     for host in hosts {

@@ -218,6 +218,10 @@ struct Revocation: Sendable {
         "The credentials of the bucket for etcd.snapshots.copy."
       ),
       (
+        cluster.offsite != nil,
+        "The credentials of offsite.repository, whose passwords stay the same."
+      ),
+      (
         true,
         isServer
           ? "The values of all Secrets, including the passwords that charts have generated."

@@ -6,7 +6,7 @@ import Essentials
 import Spec
 package import Values
 
-/// The sharing that `up` begins for a maintenance service without a passphrase file.
+/// The sharing that `up` begins for `offsite`, or for a maintenance service without a passphrase.
 ///
 /// The plan needs the key of the shared state, but a new cluster has no state to share before the
 /// run. So the key is drafted first, and recorded after the run.
@@ -17,21 +17,27 @@ package struct ServiceSharing: Sendable {
 
   private var state: StateDirectory { session.state }
 
-  /// Whether the service waits for `up` to share the state.
-  private var awaitsSharing: Bool {
-    get throws { try session.cluster.maintenance.sharesState && state.shared() == nil }
+  /// The key of the spec that waits for `up` to share the state.
+  private var waitingKey: String? {
+    get throws {
+      let cluster: ClusterSpec = session.cluster
+      let key: String? =
+        cluster.maintenance.sharesState
+        ? "maintenance.service" : cluster.offsite.map { _ in "offsite" }
+      return try key != nil && state.shared() == nil ? key : nil
+    }
   }
 
   /// Returns a session whose plans have the key for `passphrase`, if `up` has to share the state.
   package func draftingKey(passphrase: @autoclosure () throws -> Sensitive) async throws
     -> ClusterSession
   {
-    guard try awaitsSharing else { return session }
+    guard let waiting = try waitingKey else { return session }
     // If others share a state already, the run stops with the advice to pull it.
     let newest: Int = (try? await StateServers(session).versions().values.max()) ?? 0
     guard try newest <= state.sharedVersion() else { return session }
     await session.events(
-      .note("maintenance.service needs shared state, which a passphrase protects")
+      .note("\(waiting) needs shared state, which a passphrase protects")
     )
     let key: Data = try JSONEncoder().encode(EncryptedFile.Key(passphrase: passphrase()))
     return session.drafting(sharedKey: StateDirectory.canonical(sharedKey: Array(key)))
@@ -49,9 +55,9 @@ package struct ServiceSharing: Sendable {
 
   /// Returns the warning for each plan until the state is shared.
   func warnings() throws -> [String] {
-    guard try awaitsSharing else { return [] }
+    guard let waiting = try waitingKey else { return [] }
     return [
-      "maintenance.service needs shared state: `kubewright up` shares the state at its end, "
+      "\(waiting) needs shared state: `kubewright up` shares the state at its end, "
         + "encrypted with your passphrase"
     ]
   }

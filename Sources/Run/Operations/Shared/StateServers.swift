@@ -24,7 +24,7 @@ struct StateServers: Sendable {
   /// The control plane hosts, and the etcd hosts if they copy the state along with their snapshots.
   var names: [String] {
     let roles: [Role] =
-      [.controlPlane] + (session.cluster.etcd.snapshots.copiesState ? [.etcd] : [])
+      [.controlPlane] + (session.cluster.copiesState ? [.etcd] : [])
     return roles.flatMap { session.cluster.hosts(with: $0).map(\.name) }.distinct
   }
 

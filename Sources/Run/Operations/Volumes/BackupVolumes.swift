@@ -8,19 +8,28 @@ import Platform
 import Transport
 import Values
 
-/// The volumes in a backup's file, which go from there to their hosts without a stop on this disk.
+/// The volumes in a file or a repository, which go to their hosts without a stop on this disk.
 package struct BackupVolumes: Sendable {
+  /// Passes the tar archive of the copy with a number to a sink; numbers rise from call to call.
+  typealias Reader = @Sendable (Int, @escaping ByteSink) async throws -> Void
+
   let saved: SavedVolumes
-  private let file: String
-  private let key: EncryptedFile.Key
+  private let open: @Sendable () throws -> Reader
 
   static let listName: String = "volumes.json"
+
+  init(saved: SavedVolumes, open: @escaping @Sendable () throws -> Reader) {
+    self.saved = saved
+    self.open = open
+  }
 
   /// Reads the list from the unpacked backup; a backup without one has no volumes.
   /// - Throws: `Failure` (`invalidInput`) if the list is damaged.
   package init(file: String, key: EncryptedFile.Key, unpackedIn directory: String) throws {
-    self.file = file
-    self.key = key
+    open = {
+      let reader: BackupReader = try BackupReader(file, key: key)
+      return { try await reader.read(volume: $0, $1) }
+    }
     let list: Data? = FileManager.default.contents(atPath: "\(directory)/\(Self.listName)")
     do {
       saved =
@@ -44,9 +53,9 @@ package struct BackupVolumes: Sendable {
     _ copies: [SavedVolumes.Copy],
     _ body: (SavedVolumes.Copy, @escaping ByteSource) async throws -> Void
   ) async throws {
-    let reader: BackupReader = try BackupReader(file, key: key)
+    let reader: Reader = try open()
     for copy in copies.sorted(by: { $0.number < $1.number }) {
-      try await body(copy) { try await reader.read(volume: copy.number, $0) }
+      try await body(copy) { try await reader(copy.number, $0) }
     }
   }
 }

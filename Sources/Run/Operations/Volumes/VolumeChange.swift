@@ -25,6 +25,8 @@ package struct VolumeChange: Sendable {
   let host: String
   let node: String
   let pods: [PodView]
+  /// Has the items' copies.
+  let backup: BackupVolumes?
 
   /// The volumes that get other data, or their data on another host.
   var changing: [Item] { items.filter { $0.copy != nil || $0.origin != host } }
@@ -39,7 +41,8 @@ package struct VolumeChange: Sendable {
       let title: String = "\(item.claim) (\(item.size))"
       if let copy = item.copy {
         let binding: String = item.origin == host ? "" : ", and is bound there"
-        return "\(title) on \(host) goes back in time to \(copy.time)\(binding)"
+        let sender: String = copy.host == host ? "" : ", with the copy from \(copy.host)"
+        return "\(title) on \(host) goes back in time to \(copy.time)\(sender)\(binding)"
       }
       guard let origin = item.origin, origin != host else {
         return "\(item.claim) stays on \(host)"

@@ -9,11 +9,16 @@ import Values
 
 /// Restores claims from a backup, or moves them to another host, while the cluster runs.
 package struct VolumeOperation: Sendable {
+  package enum Source: Sendable {
+    case file(BackupVolumes)
+    case repository(OffsiteReader)
+  }
+
   package struct Request: Sendable {
     let namespace: String
     let names: [String]
     let host: String?
-    package var backup: BackupVolumes?
+    package var source: Source?
 
     /// - Throws: `Failure` (`invalidInput`) unless all claims are `NAMESPACE/NAME` of one namespace.
     package init(claims: [String], to host: String?) throws {
@@ -60,7 +65,8 @@ package struct VolumeOperation: Sendable {
       clients: clients,
       places: try VolumeHosts(session.stateReader),
       inventory: try await VolumeInventory(clients),
-      fleet: session.stateReader.guardedFleet()
+      fleet: session.stateReader.guardedFleet(),
+      state: session.state
     )
     let change: VolumeChange = try await planner.plan(request)
     let pods = ClaimPods(of: request.names, in: request.namespace, clients)
@@ -90,8 +96,9 @@ package struct VolumeOperation: Sendable {
     let paths: [String] = change.changing.map(\.path)
     let stamp: String = Timestamp.now().basic
     var released: [VolumeChange.Item] = change.items.filter(\.isReleased)
+    var mayBePartial: Bool = false
     do {
-      try await request.backup?.read(change.items.compactMap(\.copy)) { copy, archive in
+      try await change.backup?.read(change.items.compactMap(\.copy)) { copy, archive in
         guard let item = change.items.first(where: { $0.copy == copy }) else { return }
         await announce(item, to: change.host)
         try await target.receive(item.path, from: archive)
@@ -109,13 +116,23 @@ package struct VolumeOperation: Sendable {
         await announce(item, to: change.host)
         try await target.receive(item.path) { try await origin.send(volume: item.path, to: $0) }
       }
+      mayBePartial = true
       for path in try await target.place(paths, stamp: stamp) {
         await session.events(.note("\(change.host) keeps the previous data in \(path)"))
       }
     } catch {
       // This waits for a replacement that has begun, so no pod starts in the middle of it.
       await target.discard(paths)
-      await rollBack(released, binder)
+      // Pods must not start on half of the data, which this run or an earlier one may have left.
+      let kept: [VolumeChange.Item] = released.filter {
+        $0.origin == change.host && $0.copy != nil && (mayBePartial || $0.isReleased)
+      }
+      for item in kept {
+        await session.events(
+          .note("warning: \(item.claim) has no volume until you repeat the command")
+        )
+      }
+      await rollBack(released.filter { item in !kept.contains { $0.claim == item.claim } }, binder)
       throw error
     }
     // Ctrl-C must not leave a claim without its volume.

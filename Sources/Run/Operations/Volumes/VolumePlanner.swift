@@ -15,6 +15,7 @@ struct VolumePlanner: Sendable {
   let places: VolumeHosts
   let inventory: VolumeInventory
   let fleet: Fleet
+  let state: StateDirectory
 
   func plan(_ request: VolumeOperation.Request) async throws -> VolumeChange {
     let nodes: [NodeView] = try await clients.withAnyAPI { api in
@@ -22,12 +23,17 @@ struct VolumePlanner: Sendable {
     }
     var items: [VolumeChange.Item] = []
     for name in request.names { items.append(try await item(name, request, nodes)) }
+    let backup: BackupVolumes? = try await self.backup(in: request.source, for: items)
+    for (index, item) in items.enumerated() {
+      items[index].copy = try backup.map { try copy(of: item.claim, on: item.origin, in: $0.saved) }
+    }
     let host: String = try target(request.host, for: items)
     var change = VolumeChange(
       items: items,
       host: host,
       node: places.nodes[host] ?? host,
-      pods: try await ClaimPods(of: request.names, in: request.namespace, clients).read()
+      pods: try await ClaimPods(of: request.names, in: request.namespace, clients).read(),
+      backup: backup
     )
     let found: NodeView? = nodes.first { $0.name == change.node }
     guard found?.isReady == true, found?.isSchedulable == true || change.changing.isEmpty else {
@@ -113,9 +119,28 @@ struct VolumePlanner: Sendable {
       claim: title,
       path: directory,
       origin: origins.first,
-      isReleased: found.isReleased,
-      copy: try request.backup.map { try copy(of: title, on: origins.first, in: $0.saved) }
+      isReleased: found.isReleased
     )
+  }
+
+  private func backup(in source: VolumeOperation.Source?, for items: [VolumeChange.Item])
+    async throws -> BackupVolumes?
+  {
+    switch source {
+    case nil: return nil
+    case .file(let volumes): return volumes
+    case .repository(let reader):
+      // The affinity still names a host that has left the spec.
+      let origins: [String] = items.flatMap { item in
+        item.origin.map { [$0] }
+          ?? NodeVolume(any: item.object, among: []).namedNodes.filter {
+            $0.wholeMatch(of: #/[a-z0-9][a-z0-9.-]*/#) != nil
+          }
+      }
+      let removed: [String] = (try state.read().removedHosts ?? [:]).keys.sorted()
+      return try await OffsiteVolumes(reader: reader, key: OffsiteReader.key(in: state))
+        .copies(of: items.map(\.claim), from: origins, or: places.nodes.keys.sorted() + removed)
+    }
   }
 
   private func copy(of claim: String, on host: String?, in saved: SavedVolumes) throws
@@ -127,7 +152,7 @@ struct VolumePlanner: Sendable {
     throw Failure(
       .invalidInput,
       "the backup has no copy of \(claim)",
-      why: names.isEmpty ? "it has no volumes" : "it has \(NameList.of(names))",
+      why: names.isEmpty ? nil : "it has \(NameList.of(names))",
       remedy: "use another backup"
     )
   }

@@ -1,0 +1,65 @@
+// SPDX-License-Identifier: Apache-2.0
+
+import Components
+import PKI
+import Resources
+import Spec
+import Testing
+import Values
+
+struct OffsiteTests {
+  private let key = OffsiteKey()
+
+  private static func spec(_ repository: String = "s3:s3.example.com/b") throws -> OffsiteSpec {
+    var spec = OffsiteSpec()
+    spec.repository = try #require(try Repository(repository))
+    spec.credentialsFile = "/env"
+    return spec
+  }
+
+  private func secrets(roles: Set<Role>) throws -> [String: String] {
+    var fixture = Fixture()
+    fixture.supplied = ["restic", "kubectl"]
+    fixture.cluster.offsite = try Self.spec()
+    fixture.cluster.hosts[2].roles = .init(roles)
+    var context = fixture.context("gamma", pki: PKIBundle(offsiteKey: key))
+    context.userFiles = UserFiles(["/env": Array("AWS_ACCESS_KEY_ID=$(id)\n".utf8)])
+    var found: [String: String] = [:]
+    for case .file(let file) in try Offsite.resources(context).map(\.resource) {
+      guard case .secret(let text) = file.content else { continue }
+      found[String(file.path.split(separator: "/").last ?? "")] = text.revealText()
+    }
+    return found
+  }
+
+  @Test func aWorkerGetsOnlyItsOwnPassword() throws {
+    let own = key.password(of: .volumes(host: "gamma")).revealText()
+    #expect(
+      try secrets(roles: [.worker])
+        == ["volumes.password": own, "credentials": "export AWS_ACCESS_KEY_ID='$(id)'\n"]
+    )
+    let others = [key.password(of: .etcd), key.password(of: .volumes(host: "beta"))]
+    #expect(Set(others.map { $0.revealText() } + [own]).count == 3)
+    #expect(
+      try secrets(roles: [.etcd]).keys.sorted() == [
+        "credentials", "etcd.password", "keys.password",
+      ]
+    )
+    #expect(try secrets(roles: [.controlPlane]).isEmpty)
+  }
+
+  @Test(arguments: [
+    ("AWS_A=b/c+d=\n", "b/c+d="), ("# note\r\n\r\nexport AWS_A=\"b\"\r\n", "b"),
+    ("\u{FEFF}AWS_A='b' ", "b"), ("AWS_A = hidden", nil), ("LD_PRELOAD=hidden", nil),
+    ("RESTIC_PASSWORD=hidden", nil), ("AWS_A=\"hidden", nil), ("AWS_A=", nil), ("", nil),
+  ])
+  func credentialsAreVariablesOfAWS(text: String, value: String?) throws {
+    let files = UserFiles(["/env": Array(text.utf8)])
+    do {
+      let found = try OffsiteCredentials(Self.spec(), in: files).variables
+      #expect(found.mapValues { $0.revealText() } == ["AWS_A": try #require(value)])
+    } catch let failure as Failure {
+      #expect(value == nil && !failure.description.contains("hidden"))
+    }
+  }
+}
