@@ -27,7 +27,9 @@ import Values
   }
 
   @Test func bindingsNameEachNodeOnce() {
-    let bindings = WorkerRBAC.bindings(fixture().cluster, keeping: ["gamma", "delta"])
+    var cluster = fixture().cluster
+    cluster.offsite = OffsiteSpec()
+    let bindings = WorkerRBAC.bindings(cluster, keeping: ["gamma", "delta"])
     #expect(bindings.map(\.name) == WorkerRBAC.bindingNames.map { "clusterrolebinding/\($0)" })
     for binding in bindings {
       let users = binding.content["subjects"]?.array.compactMap { $0["name"]?.string }
