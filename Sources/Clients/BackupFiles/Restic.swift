@@ -108,8 +108,8 @@ package struct Restic: Sendable {
         separator: "\n"
       ),
       remedy: url.hasPrefix("sftp:")
-        ? "check its name, and that your own `sftp` can log in to the server"
-        : "check its name, and the variables AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
+        ? "check its name, that the server runs, and that your own `sftp` can log in"
+        : "check its name, that the server runs, and AWS_ACCESS_KEY_ID and AWS_SECRET_ACCESS_KEY"
     )
   }
 }

@@ -23,7 +23,9 @@ struct OffsiteTests {
     fixture.cluster.offsite = try Self.spec()
     fixture.cluster.hosts[2].roles = .init(roles)
     var context = fixture.context("gamma", pki: PKIBundle(offsiteKey: key))
-    context.userFiles = UserFiles(["/env": Array("AWS_ACCESS_KEY_ID=$(id)\n".utf8)])
+    context.userFiles = UserFiles([
+      "/env": Array("AWS_ACCESS_KEY_ID=$(id)\nAWS_SECRET_ACCESS_KEY=b".utf8)
+    ])
     var found: [String: String] = [:]
     for case .file(let file) in try Offsite.resources(context).map(\.resource) {
       guard case .secret(let text) = file.content else { continue }
@@ -36,7 +38,10 @@ struct OffsiteTests {
     let own = key.password(of: .volumes(host: "gamma")).revealText()
     #expect(
       try secrets(roles: [.worker])
-        == ["volumes.password": own, "credentials": "export AWS_ACCESS_KEY_ID='$(id)'\n"]
+        == [
+          "volumes.password": own,
+          "credentials": "export AWS_ACCESS_KEY_ID='$(id)'\nexport AWS_SECRET_ACCESS_KEY=b\n",
+        ]
     )
     let others = [key.password(of: .etcd), key.password(of: .volumes(host: "beta"))]
     #expect(Set(others.map { $0.revealText() } + [own]).count == 3)
@@ -49,15 +54,22 @@ struct OffsiteTests {
   }
 
   @Test(arguments: [
-    ("AWS_A=b/c+d=\n", "b/c+d="), ("# note\r\n\r\nexport AWS_A=\"b\"\r\n", "b"),
-    ("\u{FEFF}AWS_A='b' ", "b"), ("AWS_A = hidden", nil), ("LD_PRELOAD=hidden", nil),
-    ("RESTIC_PASSWORD=hidden", nil), ("AWS_A=\"hidden", nil), ("AWS_A=", nil), ("", nil),
+    ("AWS_ACCESS_KEY_ID=b/c+d=\n", "b/c+d="),
+    ("# note\r\n\r\nexport AWS_ACCESS_KEY_ID=\"b\"\r\n", "b"),
+    ("\u{FEFF}AWS_ACCESS_KEY_ID='b' ", "b"), ("AWS_ACCESS_KEY_ID = hidden", nil),
+    ("LD_PRELOAD=hidden", nil),
+    ("RESTIC_PASSWORD=hidden", nil), ("AWS_ACCESS_KEY_ID=\"hidden", nil),
+    ("AWS_ACCESS_KEY_ID=", nil), ("", nil),
   ])
   func credentialsAreVariablesOfAWS(text: String, value: String?) throws {
-    let files = UserFiles(["/env": Array(text.utf8)])
+    let files = UserFiles(["/env": Array("\(text)\nAWS_SECRET_ACCESS_KEY=s".utf8)])
     do {
       let found = try OffsiteCredentials(Self.spec(), in: files).variables
-      #expect(found.mapValues { $0.revealText() } == ["AWS_A": try #require(value)])
+      #expect(
+        found.mapValues { $0.revealText() } == [
+          "AWS_ACCESS_KEY_ID": value, "AWS_SECRET_ACCESS_KEY": "s",
+        ]
+      )
     } catch let failure as Failure {
       #expect(value == nil && !failure.description.contains("hidden"))
     }

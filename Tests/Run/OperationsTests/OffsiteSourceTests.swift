@@ -25,7 +25,7 @@ struct OffsiteSourceTests {
   @Test(arguments: [
     "s3:https://me:hidden@s3.example.com/b", "s3:https://s3.example.com",
     "sftp:-oProxyCommand=x:/a",
-    "s3:s3.example.com/b c", "s3:s3.example.com/b@2027-01-09",
+    "s3:s3.example.com/b c", "s3:s3.example.com/b@yesterday", "s3:s3.example.com/b@2027-01-09",
   ])
   func otherNamesAreRefused(text: String) {
     let failure = #expect(throws: Failure.self) { try OffsiteSource(text) }

@@ -31,7 +31,8 @@ restic() (
   [ ! -e "$proxy" ] || { set -a && . "$proxy"; }
   login="-i $home/key -o IdentitiesOnly=yes -o BatchMode=yes -o ServerAliveInterval=60 -o StrictHostKeyChecking=yes"
   login="$login -o UserKnownHostsFile=$home/known_hosts -o GlobalKnownHostsFile=/dev/null -o HostKeyAlias=repository"
-  exec timeout "$limit" nice $tools/restic --repo "$(url_of "$part")" --password-file "$home/$part.password" --quiet \
+  # After another signal, restic would blame the password.
+  exec timeout -s KILL "$limit" nice $tools/restic --repo "$(url_of "$part")" --password-file "$home/$part.password" --quiet \
     --cache-dir $home/cache --cleanup-cache --retry-lock 30m --option "sftp.args=$login" "$@" </dev/null
 )
 
@@ -47,7 +48,8 @@ open() {
     # Several hosts must not make it at once.
     10:) rm -f $home/tried && complain "$(url_of "$1") does not exist; \`kubewright up\` makes it" ;;
     12:*) complain "$(url_of "$1") has copies with another key; restore from it, or name another repository" ;;
-    *) complain "cannot open $(url_of "$1"): $(sed 's/.* retrying after [^ ]* //' "$work/errors" | uniq | head -n 2 | one_line)" ;;
+    137:*) complain "$(url_of "$1") has not opened in 45 s: $(sed -n 's/.* retrying after [^ ]* //p' "$work/errors" | uniq | one_line)" ;;
+    *) complain "cannot open $(url_of "$1"): $(head -n 2 "$work/errors" | one_line)" ;;
   esac
 }
 

@@ -197,6 +197,11 @@ send_copy() (
 # send_volume PATH prints a volume that no pod uses as an archive.
 send_volume() (
   real=$(locate "$1") || { printf '%s\n' "$real" >&2 && exit 1; }
-  [ -z "$(pods_of 1 "$real")" ] || { echo "a pod still uses $1" >&2 && exit 1; }
+  # The API may forget a pod before its containers have ended.
+  tries=0
+  while pods=$(pods_of 1 "$real") && [ -n "$pods" ]; do
+    [ $((tries += 1)) -le 60 ] || { echo "a pod still uses $1: $pods" >&2 && exit 1; }
+    sleep 1
+  done
   cd "$real" && pack .
 )

@@ -22,6 +22,16 @@ package enum Offsite: Component {
     return (cluster.hosts(with: .etcd) + cluster.hosts(with: .worker)).map(\.name).distinct
   }
 
+  /// Returns the warning for a plan that makes hosts send to a repository for the first time.
+  package static func warning(from previous: ClusterSpec?, to cluster: ClusterSpec) -> String? {
+    guard let spec = cluster.offsite, previous?.offsite?.repository != spec.repository else {
+      return nil
+    }
+    return
+      "hosts send etcd's data, the keys and their volumes to \(spec.repository), now and every "
+      + "\(spec.hours) hours; pods with local volumes pause briefly each time"
+  }
+
   /// Whether the resource holds a password, which a new state directory replaces.
   package static func isKeyFromState(_ id: ResourceID) -> Bool {
     id.name.hasPrefix("\(home)/") && id.name.hasSuffix(".password")

@@ -33,8 +33,8 @@ package enum OffsiteCredentials: Sendable {
       }
       found[String(match.1)] = Sensitive(String(match.3))
     }
-    guard !found.isEmpty else {
-      throw Failure(.invalidInput, "\(path) has no credentials", remedy: remedy)
+    for name in ["AWS_ACCESS_KEY_ID", "AWS_SECRET_ACCESS_KEY"] where found[name] == nil {
+      throw Failure(.invalidInput, "\(path) lacks \(name)", remedy: remedy)
     }
     self = .variables(found)
   }

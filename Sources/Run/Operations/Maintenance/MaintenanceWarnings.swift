@@ -26,9 +26,9 @@ struct MaintenanceWarnings: Sendable {
   }
 
   func ofEdits(after previous: ClusterSpec?) -> [String] {
-    let keys: [String] = [MaintenanceService.warning(from: previous, to: cluster)].compactMap(
-      \.self
-    )
+    let keys: [String] = [MaintenanceService.warning, Offsite.warning].compactMap {
+      $0(previous, cluster)
+    }
     guard var before = previous, !before.openGroups.isEmpty else { return keys }
     for (index, host) in before.hosts.enumerated() where host.nodeIP == .unspecified {
       before.hosts[index].nodeIP =

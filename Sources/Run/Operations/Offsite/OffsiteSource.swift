@@ -13,7 +13,7 @@ package struct OffsiteSource: Sendable, Equatable, CustomStringConvertible {
   /// - Throws: `Failure` (`invalidInput`).
   package init?(_ text: String) throws {
     let timed: (Substring, Substring, Substring)? =
-      text.wholeMatch(of: #/(.+)@([0-9]{4}-[^/]*)/#)?.output
+      text.wholeMatch(of: #/(.+)@([0-9]{4}-[^/]*|[^/:@]*)/#)?.output
     do {
       guard let found = try Repository(timed.map { String($0.1) } ?? text) else { return nil }
       repository = found

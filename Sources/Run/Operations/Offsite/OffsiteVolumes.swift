@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import BackupFiles
+import Engine
 import PKI
 import Planner
 import Spec
@@ -50,12 +51,20 @@ struct OffsiteVolumes: Sendable {
   func copies(of claims: [String], from origins: [String], or others: [String]) async throws
     -> BackupVolumes
   {
+    await reader.events(.phase("read the repository"))
     var parts: [Part] = try await read(origins, withPaths: false).map(\.part)
     let current: [String] = parts.flatMap { part in
       part.copies.filter { $0.snapshot.time == part.time }.compactMap { $0.snapshot.tags["claim"] }
     }
     if !claims.allSatisfy(current.contains) {
       parts += try await read(others.filter { !origins.contains($0) }, withPaths: false).map(\.part)
+    }
+    guard parts.contains(where: { $0.time != nil }) else {
+      throw Failure(
+        .invalidInput,
+        "\(reader.source) has no copies of this cluster's workers",
+        remedy: "name it exactly as offsite.repository does, with a later time or none"
+      )
     }
     let all: [Found] = parts.flatMap(\.copies).filter {
       claims.contains($0.snapshot.tags["claim"] ?? "")

@@ -23,8 +23,10 @@ enum OffsiteLate: HostRule {
           ? "its last copy to the repository has failed"
           : "has sent no complete copy to the repository for \(HostSnapshot.age(age))",
         evidence: [last.error],
-        log: Offsite.service,
-        remedies: ["fix the cause; then, \(Remedies.restart(Offsite.service))"]
+        remedies: [
+          "fix the cause; then, \(Remedies.restart(Offsite.service))",
+          Remedies.log(of: Offsite.service, on: host.name),
+        ]
       )
     ]
   }
