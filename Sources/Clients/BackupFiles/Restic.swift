@@ -63,7 +63,7 @@ package struct Restic: Sendable {
 
   /// Writes the file with mode 0600.
   package func save(_ snapshot: Snapshot, to path: String) async throws {
-    let file: PendingFile = try PendingFile(path)
+    let file = try PendingFile(path)
     try await read(snapshot) { try file.write($0) }
     try file.finish()
   }

@@ -12,7 +12,7 @@ package struct OffsiteKey: Sendable, Equatable {
   let file: Sensitive
 
   /// The password of `Repository.Part.keys`, whose files are encrypted already.
-  package static let publicPassword: Sensitive = Sensitive("kubewright")
+  package static let publicPassword = Sensitive("kubewright")
 
   /// Generates a key.
   package init() {

@@ -48,7 +48,7 @@ package struct ArtifactName: RawRepresentable, Hashable, Codable, Sendable {
   package static let signingHelper = Self("aws_signing_helper")
   /// Gets ECR passwords for kubelets from 1.27 on.
   package static let ecrCredentialProvider = Self("ecr-credential-provider")
-  package static let restic: Self = Self("restic")
+  package static let restic = Self("restic")
   /// The archives of sandbox runtimes, which hosts unpack.
   package static let kata = Self("kata-static.tar.zst")
   package static let legacyKata = Self("kata-static.tar.xz")

@@ -4,7 +4,7 @@ import Values
 
 /// The key `spec.offsite`.
 enum OffsiteModel {
-  static let path: SpecPath = SpecPath("spec", "offsite")
+  static let path = SpecPath("spec", "offsite")
 
   static let offsite: Field<ClusterSpec> = .optional(
     "offsite",

@@ -4,7 +4,7 @@ import Values
 
 /// The copies that hosts send to a repository with restic.
 package struct OffsiteSpec: Sendable, Equatable {
-  package var repository: Repository = Repository(checked: "")
+  package var repository = Repository(checked: "")
   package var credentialsFile: String?
   /// The public key of an SFTP server.
   package var hostKey: String?

@@ -27,7 +27,7 @@ package struct BackupVolumes: Sendable {
   /// - Throws: `Failure` (`invalidInput`) if the list is damaged.
   package init(file: String, key: EncryptedFile.Key, unpackedIn directory: String) throws {
     open = {
-      let reader: BackupReader = try BackupReader(file, key: key)
+      let reader = try BackupReader(file, key: key)
       return { try await reader.read(volume: $0, $1) }
     }
     let list: Data? = FileManager.default.contents(atPath: "\(directory)/\(Self.listName)")
