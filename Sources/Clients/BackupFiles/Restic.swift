@@ -39,11 +39,15 @@ package struct Restic: Sendable {
     let listed: LocalCommand.Outcome =
       try await command("snapshots", "--json").outcome(input: password.revealText())
     try require(listed)
-    return Self.snapshots(in: listed.output)
+    guard let all = Self.snapshots(in: listed.output) else {
+      throw failure("\(program) has printed no list of snapshots")
+    }
+    return all
   }
 
-  static func snapshots(in json: String) -> [Snapshot] {
-    (JSONValue.parse(Array(json.utf8))?.array ?? []).compactMap { entry -> Snapshot? in
+  static func snapshots(in json: String) -> [Snapshot]? {
+    guard case .array(let entries)? = JSONValue.parse(Array(json.utf8)) else { return nil }
+    return entries.compactMap { entry -> Snapshot? in
       guard let id = entry["id"]?.string.flatMap(Digest.init(hex:)),
         let time = entry["time"]?.string.flatMap(Timestamp.init(rfc3339:)),
         let file = entry["paths"]?.array.first?.string

@@ -32,7 +32,7 @@ struct OffsiteSourceTests {
     #expect(failure?.kind == .invalidInput && failure?.description.contains("hidden") == false)
   }
 
-  @Test func eachVolumeHasItsNewestSoundCopy() {
+  @Test func eachVolumeHasItsNewestSoundCopy() throws {
     func entry(_ id: String, _ day: String, _ tag: String) -> String {
       #"{"id": "\#(id)", "time": "2027-01-\#(day)T00:00:00Z", "paths": ["/volume.tar"], "tags": ["\#(tag)"]}"#
     }
@@ -42,10 +42,13 @@ struct OffsiteSourceTests {
       entry(ids[2], "02", "volume=b"), entry(ids[3], "04", "list"),
       entry("--help", "05", "volume=a"), entry(ids[0], "99", "volume=b"),
     ]
-    let all = Restic.snapshots(in: "[\(entries.joined(separator: ","))]")
+    let all = try #require(Restic.snapshots(in: "[\(entries.joined(separator: ","))]"))
       .map { OffsiteVolumes.Found(host: "h", snapshot: $0) }
     #expect(OffsiteVolumes.newest(of: all, by: "volume").map(\.snapshot.id) == [ids[1], ids[2]])
   }
+
+  @Test(arguments: ["", "[{", "{}", "null"])
+  func otherOutputIsNoEmptyRepository(text: String) { #expect(Restic.snapshots(in: text) == nil) }
 
   /// Each text has the tags of one day's copy, the newest first.
   private func copies(_ tags: [String]) -> [Restic.Snapshot] {
@@ -68,14 +71,13 @@ struct OffsiteSourceTests {
   @Test(arguments: [
     (["claim=a origin=same", "claim=a origin=new"], nil),
     (
-      ["claim=a origin=same", "claim=a origin=new", "claim=a origin=same"], "@1970-01-08T00:00:00Z;"
+      ["claim=a origin=same", "claim=a origin=new", "claim=a origin=same"], "1970-01-08T00:00:00Z"
     ),
     (["claim=a origin=restored", "claim=a origin=new", "claim=a origin=same"], nil),
-    (["claim=a origin=same", "claim=b origin=same"], "@1970-01-09T00:00:00Z,"),
+    (["claim=a origin=same", "claim=b origin=same"], "1970-01-09T00:00:00Z"),
   ])
-  func doubtfulCopiesNeedATime(tags: [String], advice: String?) throws {
+  func doubtfulCopiesNeedATime(tags: [String], advice: String?) {
     let all = copies(tags).map { OffsiteVolumes.Found(host: "h", snapshot: $0) }
-    let doubt = OffsiteVolumes.doubt(about: all, in: try #require(try OffsiteSource("s3:a/b")))
-    #expect(doubt.map { $0.description.contains(advice ?? "no doubt") } == advice.map { _ in true })
+    #expect(OffsiteVolumes.doubt(about: all, by: "claim").map { "\($0.before)" } == advice)
   }
 }

@@ -2,7 +2,7 @@
 # Sends copies to a repository with restic. It needs the four files volume-*.sh.
 #
 # send all: sends etcd's data with the keys, and the volumes, as far as the host has them.
-# send try SECONDS: tests new settings, makes the repository's parts, and starts `send all` in the background.
+# send try SECONDS: tests new settings, makes the repository's parts, and starts `send all` if a copy is owed.
 # shellcheck shell=sh disable=SC2034,SC2154,SC1090,SC1091
 
 home=/var/lib/kubewright-offsite
@@ -10,6 +10,8 @@ tools=/usr/local/libexec/kubewright-offsite
 shared=/var/lib/kubewright/shared
 snapshots=/var/lib/etcd-snapshots
 etcd_url='' volumes_url='' limit=0
+# EX_TEMPFAIL, which no program here returns.
+not_yet=75
 . $home/settings
 umask 077
 export TZ=UTC
@@ -71,14 +73,36 @@ expire() {
     || complain "cannot delete old copies in $(url_of "$1"): $(one_line <"$work/errors")"
 }
 
+# signature CLUSTER prints the tag `by=MACHINE/CLUSTER/TIME`, which promises the next copy until TIME.
+signature() { echo "by=$machine/$1/$(($(date +%s) + interval + 1500))"; }
+
+# has_turn PART CLUSTER returns $not_yet while a machine that sent to PART before this one may still do so, as in a drill.
+has_turn() {
+  earlier=$home/earlier-$(key_of "$(url_of "$1")")
+  [ -s "$earlier" ] || [ ! -e "$earlier" ] || return 0
+  restic "$1" snapshots --json >"$work/all" 2>"$work/errors" \
+    || complain "cannot list $(url_of "$1"): $(one_line <"$work/errors")" || return
+  grep -Eo 'by=[0-9a-f]+/[0-9]+/[0-9]+' "$work/all" | grep -v -e "=$machine/" -e "/$2/" >"$work/others"
+  [ -e "$earlier" ] || { cp "$work/others" "$work/earlier" && mv "$work/earlier" "$earlier"; } || return
+  awk -F / -v now="$(date +%s)" 'FILENAME == ARGV[1] { known[$1] } FILENAME != ARGV[1] && $1 in known && $3 > now' \
+    "$earlier" "$work/others" >"$work/promises" || return
+  [ -s "$work/promises" ] || return 0
+  ! grep -qvxFf "$earlier" "$work/promises" \
+    || complain "another cluster still sends to $(url_of "$1"); remove \`offsite\`, or name another repository" || return
+  echo "$(url_of "$1") gets no copy until the machine that sent the last one has missed its next"
+  return $not_yet
+}
+
 # send_cluster [create]
 send_cluster() (
   # A repository of another cluster refuses the first, and so gets no keys.
   open etcd "$@" && open keys "$@" || exit
   pki=/etc/etcd/pki
   answer=$(ETCDCTL_API=3 /usr/local/bin/etcdctl --endpoints https://127.0.0.1:2379 --cacert $pki/ca.crt \
-    --cert $pki/server.crt --key $pki/server.key --command-timeout 30s --write-out fields get health) \
-    || complain "etcd's member has no quorum, so its data may be outdated" || exit
+    --cert $pki/server.crt --key $pki/server.key --command-timeout 30s --write-out fields get health 2>"$work/errors") \
+    || complain "etcd's member cannot confirm that its data is current: $(tail -n 1 "$work/errors")" || exit
+  cluster=$(echo "$answer" | sed -n 's/^"ClusterID" : //p')
+  has_turn etcd "$cluster" || exit
   # Snapshots are named by their second, and this one must not replace or push out those that stay on the host.
   sleep 1
   snapshot=$(/usr/local/libexec/kubewright-etcd-snapshot 1000000 2>"$work/errors") \
@@ -89,7 +113,7 @@ send_cluster() (
   # After the snapshot, because runs share a new key before API servers use it.
   { read -r version <$shared/version && cp "$shared/$version.age" "$work/state"; } 2>/dev/null \
     || complain "this host lacks the shared state; run \`kubewright up\`" || exit
-  tags="version=$version,cluster=$(echo "$answer" | sed -n 's/^"ClusterID" : //p')"
+  tags="version=$version,cluster=$cluster,$(signature "$cluster")"
   store keys state.age "$tags" cat "$work/state" && store etcd etcd.db "$tags" cat $snapshots/.offsite || exit
   echo data+keys >$snapshots/.copied
   [ $# != 0 ] || { expire etcd && expire keys; }
@@ -158,7 +182,8 @@ origin_of() (
 
 # send_volumes also fails if it could send all but one. The list comes last, and marks a complete set of copies.
 send_volumes() (
-  open volumes create || exit
+  # A worker does not know its cluster's ID, and needs none: no other worker sends to its part.
+  open volumes create && has_turn volumes - || exit
   list_volumes && status=0 || status=1
   [ -e $home/volumes ] || exit
   volume_paths=$(cut -d ' ' -f 3- $home/volumes)
@@ -178,11 +203,15 @@ send_volumes() (
     case $verdict in
       copied\ *)
         size=${verdict#copied }
-        store volumes volume.tar "volume=$volume,claim=$claim,kib=${size% *},origin=$(origin_of "$path")" \
-          "$0" copy "$name" $number && record_saved "$path" || exit
-        echo "$claim is sent; its pods paused for ${size#* } ms"
-        history_of "$path" >"$work/seen-$(key_of "$path")"
-        continue
+        if store volumes volume.tar "volume=$volume,claim=$claim,kib=${size% *},origin=$(origin_of "$path")" \
+          "$0" copy "$name" $number; then
+          record_saved "$path" || exit
+          echo "$claim is sent; its pods paused for ${size#* } ms"
+          history_of "$path" >"$work/seen-$(key_of "$path")"
+          continue
+        fi
+        status=1
+        open volumes || exit
         ;;
       missing) echo "$claim has no directory" ;;
       foreign\ *) echo "$claim is not sent: ${verdict#foreign }" ;;
@@ -197,25 +226,34 @@ send_volumes() (
   drop_copies "$name"
   # restic refuses an empty file.
   { cat $home/volumes && echo; } >"$work/list"
-  store volumes volumes.txt list cat "$work/list" && find "$work" -name 'seen-*' -exec mv -t $home {} + \
-    && expire "$@" && exit "$status"
+  store volumes volumes.txt "list,$(signature 0)" cat "$work/list" \
+    && find "$work" -name 'seen-*' -exec mv -t $home {} + && expire "$@" && exit "$status"
 )
 
 try() {
   setup=$(cat $home/settings $home/credentials $home/key $home/known_hosts $home/etcd.password $home/volumes.password \
     2>/dev/null | sha256sum)
   [ "$(cat $home/tried 2>/dev/null)" != "$setup" ] || { echo known && return; }
-  limit=$1
-  [ -z "$etcd_url" ] || send_cluster create >&2 || return
-  [ -z "$volumes_url" ] || { open volumes create && list_volumes; } >&2 || return
-  echo "$setup" >$home/tried && systemctl start --no-block kubewright-offsite.service && echo works
+  limit=$1 outcome=sends
+  # Other hours or credentials are no reason to pause pods.
+  [ -e $home/error ] || [ "$(cat $home/sent 2>/dev/null)" != "$etcd_url $volumes_url" ] || outcome=works
+  [ -z "$etcd_url" ] || send_cluster create >&2 || { [ $? = $not_yet ] && outcome=waits; } || return
+  if [ -n "$volumes_url" ]; then
+    { open volumes create && list_volumes && has_turn volumes -; } >&2 || { [ $? = $not_yet ] && outcome=waits; } || return
+  fi
+  echo "$setup" >$home/tried || return
+  [ $outcome = works ] || systemctl start --no-block kubewright-offsite.service || return
+  echo $outcome
 }
 
 send_all() {
-  failed=
-  [ -z "$etcd_url" ] || send_cluster || failed=1
-  [ -z "$volumes_url" ] || send_volumes || failed=1
-  [ -n "$failed" ] || { rm -f $home/error && : >$home/sent && return; }
+  [ -z "$etcd_url" ] || send_cluster
+  set -- $?
+  [ -z "$volumes_url" ] || send_volumes
+  case $1,$? in
+    0,0) rm -f $home/error && echo "$etcd_url $volumes_url" >$home/sent && return ;;
+    0,"$not_yet" | "$not_yet",0 | "$not_yet,$not_yet") rm -f $home/error && return ;;
+  esac
   # `status` shows it, also after a reboot.
   { cat "$work/complaints" || echo "see the unit's log"; } 2>/dev/null | head -n 3 | one_line >$home/error
   return 1
@@ -225,6 +263,9 @@ if [ "$1" = copy ]; then
   send_copy "$2" "$3"
   exit
 fi
+machine=$(key_of "$(cat /etc/machine-id)")
+# Runs that were killed have left these.
+find $home -maxdepth 1 -name 'work.*' -mtime +$((interval / 86400 + 2)) -exec rm -rf {} +
 work=$(mktemp -d $home/work.XXXXXX) || exit
 trap 'rm -rf "$work"' EXIT
 trap 'exit 1' HUP INT TERM

@@ -42,19 +42,30 @@ package enum Offsite: Component {
     /// These settings have worked before.
     case known
     case works
+    /// The settings work, and the host has begun a copy.
+    case sends
+    /// The settings work, but the machine that sent the last copy may still run.
+    case waits
     case unsupported
   }
 
-  /// Returns a script that prepares the repository, and starts the first copy with new settings.
+  /// Returns a script that prepares the repository, and starts the first copy to it.
   package static func trial(seconds: Int64) -> String {
     "if [ -x \(script) ]; then \(script) try \(seconds); else echo \(Trial.unsupported); fi\n"
   }
 
   package static func resources(_ context: HostContext) throws -> [StagedResource] {
+    guard let spec = context.cluster.offsite, context.isEtcd || context.isWorker else { return [] }
     // A switch has no room for the binaries.
-    guard let spec = context.cluster.offsite, context.isEtcd || context.isWorker, !context.isEOS,
-      context.facts.architecture != .x86
-    else { return [] }
+    guard !context.isEOS, context.facts.architecture != .x86 else {
+      guard context.isEtcd else { return [] }
+      throw Failure(
+        .preflight,
+        host: context.host.name,
+        "a switch or a 32-bit x86 host cannot send etcd's data to offsite.repository",
+        remedy: "remove `offsite`, and use etcd.snapshots.copy"
+      )
+    }
     let reason: String = "Sends copies to \(spec.repository)."
     var resources: [Resource] = [
       .directory(Directory(path: home, mode: 0o700, ownsContents: true, reason: reason)),
@@ -92,6 +103,7 @@ package enum Offsite: Component {
     let values: [String: String] = [
       "host": context.host.name, "node": context.facts.nodeName ?? context.host.name,
       "keep_days": String(spec.keepDays), "proxy": Package.proxySettings,
+      "interval": String(spec.hours * 3600),
       "longest_break": String(max(spec.keepDays * 12, spec.hours * 2) * 60),
     ]
     let urls: [String: String] = Dictionary(

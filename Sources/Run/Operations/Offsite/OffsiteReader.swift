@@ -45,11 +45,13 @@ package struct OffsiteReader: Sendable {
         sources: cluster?.artifacts.sources.map(ArtifactSource.init) ?? [.published],
         progress: progress
       )
-    } catch var failure as Failure {
+    } catch var failure as Failure where cluster == nil && failure.kind == .artifact {
       // A new machine without the internet has no spec yet that could name a directory.
-      failure.remedy = "install restic 0.17 or newer in PATH"
       let path: String = ProcessInfo.processInfo.environment["PATH"] ?? ""
-      guard let found = Files.executable("restic", in: path) else { throw failure }
+      let found: String? = Files.executable("restic", in: path)
+      failure.remedy = found == nil ? "install restic 0.17 or newer in PATH" : nil
+      guard let found else { throw failure }
+      await events(.note("warning: \(found) is used, because \(failure)"))
       program = found
     }
   }
@@ -97,6 +99,9 @@ package struct OffsiteReader: Sendable {
       let earlier = try OffsiteSource(name), earlier.repository == source.repository
     {
       reader.source = earlier
+      await events(
+        .note("this takes \(earlier), like the last restore; --again takes the newest copies")
+      )
     }
     let saved = StateDirectory(unpackedIn: directory)
     let key: OffsiteKey = try Self.key(in: saved)

@@ -42,28 +42,39 @@ package struct OffsiteTrial: Sendable {
     // etcd's hosts share their parts, so they make them one at a time.
     let batches: [[String]] = members.map { [$0] } + [hosts.filter { !members.contains($0) }]
     var checks: [Check] = []
+    var trials: Set<Offsite.Trial> = []
     for batch in batches where checks.allSatisfy(\.passed) {
-      let outcomes: Fleet.Outcomes<Offsite.Trial?> = try await fleet.each(of: batch, attempt)
+      let outcomes: Fleet.Outcomes<Offsite.Trial> = try await fleet.each(of: batch, attempt)
       for (host, outcome) in outcomes.sorted(by: { $0.key < $1.key }) {
         if let check = await check(host, outcome) { checks.append(check) }
+        if case .success(let trial) = outcome { trials.insert(trial) }
       }
     }
-    if !checks.isEmpty, checks.allSatisfy(\.passed) {
-      await session.events(
-        .note(
-          "the hosts now send their volumes in the background, and `kubewright status` watches that"
-        )
-      )
+    guard checks.allSatisfy(\.passed) else { return checks }
+    for (trial, note) in Self.notes where trials.contains(trial) {
+      await session.events(.note(note))
     }
     return checks
   }
 
-  private func check(_ host: String, _ outcome: Result<Offsite.Trial?, Failure>) async -> Check? {
+  private static let notes: [(Offsite.Trial, String)] = [
+    (
+      .sends,
+      "the hosts now send their volumes in the background, and `kubewright status` watches that"
+    ),
+    (
+      .waits,
+      "the repository has recent copies from other machines, which may still run; the new hosts "
+        + "send there once those have missed a copy"
+    ),
+  ]
+
+  private func check(_ host: String, _ outcome: Result<Offsite.Trial, Failure>) async -> Check? {
     switch outcome {
     case .success(.known): return nil
-    case .success(.works):
+    case .success(.works), .success(.sends), .success(.waits):
       return Check(area: "offsite", subject: host, passed: true, detail: "the repository works")
-    case .success(.unsupported), .success(nil):
+    case .success(.unsupported):
       await session.events(
         .note("warning: \(host) sends no copies: switches and 32-bit x86 hosts cannot")
       )
@@ -77,16 +88,15 @@ package struct OffsiteTrial: Sendable {
     }
   }
 
-  @Sendable private func attempt(on member: Fleet.Member) async throws -> Offsite.Trial? {
+  @Sendable private func attempt(on member: Fleet.Member) async throws -> Offsite.Trial {
     let result: ScriptResult = try await member.transport.run(
       script: Offsite.trial(seconds: max(60, timeout.components.seconds)),
       // etcd's snapshot has its own limit.
       deadline: timeout * 4 + .seconds(1500),
       onLine: { _ in }
     )
-    guard result.exitCode != 0 else {
-      return Offsite.Trial(rawValue: String(result.standardOutput.prefix { !$0.isNewline }))
-    }
+    let answer: String = String(result.standardOutput.split(separator: "\n").last ?? "")
+    if result.exitCode == 0, let trial = Offsite.Trial(rawValue: answer) { return trial }
     throw Failure(
       .step,
       host: member.spec.name,

@@ -16,6 +16,16 @@ struct OffsiteVolumes: Sendable {
     let snapshot: Restic.Snapshot
     /// nil if the worker no longer lists the volume.
     var path: String?
+
+    var claim: String { TerminalText.escape(snapshot.tags["claim"] ?? "") }
+    var namespace: Substring { claim.prefix { $0 != "/" } }
+  }
+
+  /// Why the user must choose a time: the newest copies may not be the wanted ones.
+  struct Doubt: Sendable {
+    let what: String
+    /// The last time whose copies are beyond this doubt.
+    let before: Timestamp
   }
 
   typealias Listed = (name: String, isBound: Bool, path: String)
@@ -39,9 +49,22 @@ struct OffsiteVolumes: Sendable {
   /// Returns the newest copy of each volume that one of these workers had when it sent its last.
   func all(on hosts: [String]) async throws -> BackupVolumes {
     let parts: [(host: String, part: Part)] = try await read(hosts, withPaths: true)
-    let chosen: [Found] = parts.flatMap { _, part in
-      Self.newest(of: part.copies.filter { $0.path != nil }, by: "volume")
+    let wanted: [[Found]] = parts.map { $0.part.copies.filter { $0.path != nil } }
+    // A pod's volumes are on one host, and its claims in one namespace.
+    let related: [[Found]] = wanted.flatMap { Dictionary(grouping: $0, by: \.namespace).values }
+    let doubts: [Doubt] = related.compactMap { Self.doubt(about: $0, by: "volume") }
+    if reader.source.limit == nil, let doubt = doubts.min(by: { $0.before < $1.before }) {
+      throw Failure(
+        .invalidInput,
+        doubt.what,
+        why: doubts.count == 1
+          ? nil : doubts.map(\.what).filter { $0 != doubt.what }.sorted().joined(separator: "\n"),
+        remedy:
+          "restore the whole cluster from \(reader.source)@\(doubt.before); or restore the newest "
+          + "copies with @\(Timestamp.now()), and then these claims with `kubewright volume`"
+      )
     }
+    let chosen: [Found] = wanted.flatMap { Self.newest(of: $0, by: "volume") }
     return backup(of: chosen, paths: Dictionary(parts.map { ($0.host, $0.part.paths) }) { $1 })
   }
 
@@ -69,35 +92,38 @@ struct OffsiteVolumes: Sendable {
     let all: [Found] = parts.flatMap(\.copies).filter {
       claims.contains($0.snapshot.tags["claim"] ?? "")
     }
-    if reader.source.limit == nil, let doubt = Self.doubt(about: all, in: reader.source) {
-      throw doubt
+    if reader.source.limit == nil, let doubt = Self.doubt(about: all, by: "claim") {
+      throw Failure(
+        .invalidInput,
+        doubt.what,
+        remedy:
+          "use --from \(reader.source)@\(doubt.before); for the newest copies, @\(Timestamp.now())"
+      )
     }
     return backup(of: Self.newest(of: all, by: "claim"), paths: [:])
   }
 
-  /// Returns why the user must choose a time, because the newest copies may not be the wanted ones.
-  static func doubt(about copies: [Found], in source: OffsiteSource) -> Failure? {
-    let chosen: [Restic.Snapshot] = newest(of: copies, by: "claim").map(\.snapshot)
+  /// `tag` says which copies are of the same data.
+  static func doubt(about copies: [Found], by tag: String) -> Doubt? {
+    let chosen: [Found] = newest(of: copies, by: tag)
     for last in chosen {
       let own: [Restic.Snapshot] = copies.map(\.snapshot)
-        .filter { $0.tags["claim"] == last.tags["claim"] }.sorted { $0.time > $1.time }
+        .filter { $0.tags[tag] == last.snapshot.tags[tag] }.sorted { $0.time > $1.time }
       guard let start = own.firstIndex(where: { $0.tags["origin"] != "same" }),
         own[start].tags["origin"] == "new", let before = own.dropFirst(start + 1).first
       else { continue }
-      let claim: String = TerminalText.escape(last.tags["claim"] ?? "")
-      return Failure(
-        .invalidInput,
-        "the copies of \(claim) since \(own[start].time) are of a new directory, which may have begun empty",
-        remedy:
-          "for its previous data, use --from \(source)@\(before.time); for the new, @\(last.time)"
+      return Doubt(
+        what:
+          "the copies of \(last.claim) since \(own[start].time) are of a new directory, which may have begun empty",
+        before: before.time
       )
     }
-    let times: [Timestamp] = chosen.map(\.time).distinct
-    guard times.count > 1, let oldest = times.last else { return nil }
-    return Failure(
-      .invalidInput,
-      "the newest copies of these claims are of different times",
-      remedy: "use --from \(source)@\(oldest), or restore them one by one"
+    guard let first = chosen.first, let oldest = chosen.last,
+      first.snapshot.time != oldest.snapshot.time
+    else { return nil }
+    return Doubt(
+      what: "the newest copy of \(oldest.claim) is older than that of \(first.claim)",
+      before: oldest.snapshot.time
     )
   }
 
