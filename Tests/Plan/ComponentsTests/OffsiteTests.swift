@@ -53,6 +53,15 @@ struct OffsiteTests {
     #expect(try secrets(roles: [.controlPlane]).isEmpty)
   }
 
+  @Test func aSwitchWithEtcdIsRefused() throws {
+    var fixture = Fixture.eos()
+    fixture.cluster.offsite = try Self.spec()
+    let failure = #expect(throws: Failure.self) { try Offsite.resources(fixture.context("veos-b")) }
+    #expect(failure?.kind == .preflight)
+    fixture.cluster.hosts[0].roles = [.worker]
+    #expect(try Offsite.resources(fixture.context(fixture.cluster.hosts[0].name)).isEmpty)
+  }
+
   @Test(arguments: [
     ("AWS_ACCESS_KEY_ID=b/c+d=\n", "b/c+d="),
     ("# note\r\n\r\nexport AWS_ACCESS_KEY_ID=\"b\"\r\n", "b"),
