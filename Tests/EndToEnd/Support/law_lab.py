@@ -2,6 +2,7 @@
 """The hosts, the cluster and the witness on which random-specs checks its laws."""
 
 import contextlib
+import ipaddress
 import json
 import os
 import re
@@ -127,7 +128,14 @@ class Lab:
             "hosts"
         ]
         self.addresses = [address for host in base["spec"]["hosts"] for address in host["nodeIP"].split(",")]
+        self.reach_ipv6(*self.addresses[:2])
         return base
+
+    def reach_ipv6(self, ipv4: str, ipv6: str) -> None:
+        """A lab gives this machine only IPv4, so requests for a host's IPv6 address would take the default route."""
+        (route,) = json.loads(self.run(["ip", "-json", "route", "get", ipv4]).stdout)
+        own = ipaddress.ip_network(f"{ipv6}/120", strict=False)[1]
+        self.run(["ip", "address", "replace", f"{own}/120", "dev", route["dev"], "nodad"]).check_returncode()
 
     def save_journals(self) -> None:
         for host, text in zip(HOSTS, self.on_each(HOSTS, "journalctl --no-pager --lines 20000")):
