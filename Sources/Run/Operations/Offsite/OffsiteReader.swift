@@ -100,7 +100,10 @@ package struct OffsiteReader: Sendable {
     {
       reader.source = earlier
       await events(
-        .note("this takes \(earlier), like the last restore; --again takes the newest copies")
+        .note(
+          "this takes \(earlier), like the last restore; --again takes the newest copies, and "
+            + "discards later writes"
+        )
       )
     }
     let saved = StateDirectory(unpackedIn: directory)

@@ -95,7 +95,7 @@ package struct OffsiteTrial: Sendable {
       deadline: timeout * 4 + .seconds(1500),
       onLine: { _ in }
     )
-    let answer: String = String(result.standardOutput.split(separator: "\n").last ?? "")
+    let answer = String(result.standardOutput.split(separator: "\n").last ?? "")
     if result.exitCode == 0, let trial = Offsite.Trial(rawValue: answer) { return trial }
     throw Failure(
       .step,
