@@ -40,6 +40,13 @@ package enum Disk {
     try flush(path.parentDirectory)
   }
 
+  /// Starts to write a growing file to the disk, so that `settle` has little left to wait for.
+  package static func startFlush(of descriptor: Int32) {
+    #if os(Linux)
+    posix_fadvise(descriptor, 0, 0, POSIX_FADV_DONTNEED)
+    #endif
+  }
+
   private static func flushContent(of path: String) throws {
     var status = stat()
     guard lstat(path, &status) == 0 else { throw Errno(rawValue: errno) }

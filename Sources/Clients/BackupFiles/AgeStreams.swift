@@ -32,6 +32,7 @@ final class PendingFile {
   private let path: String
   private let file: FileDescriptor
   private var isPending: Bool = true
+  private var unflushed: Int = 0
 
   init(_ path: String) throws {
     self.path = path
@@ -56,7 +57,10 @@ final class PendingFile {
   }
 
   func write(_ bytes: some Sequence<UInt8>) throws {
-    try Self.writing(path) { _ = try file.writeAll(bytes) }
+    unflushed += try Self.writing(path) { try file.writeAll(bytes) }
+    guard unflushed >= 32 << 20 else { return }
+    unflushed = 0
+    Disk.startFlush(of: file.rawValue)
   }
 
   func finish() throws {
