@@ -1,6 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
 import Essentials
+import Values
 
 /// A file with certificates, without cryptography.
 ///

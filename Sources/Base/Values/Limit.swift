@@ -10,6 +10,7 @@ package enum Limit: CaseIterable, Sendable {
   case smallFile
   case nesting
   case values
+  case inheritedValues
   case manifestValues
   case anchors
   case aliasedValues
@@ -32,6 +33,8 @@ package enum Limit: CaseIterable, Sendable {
       )
     case .nesting: ("nested lists and mappings", .count(100, of: "levels"))
     case .values: ("a spec, topology or kubeconfig", .count(1_000_000, of: "keys and values"))
+    case .inheritedValues:
+      ("what all hosts inherit together", .count(4_000_000, of: "keys and values"))
     case .manifestValues: ("a file of manifests", .count(8_000_000, of: "keys and values"))
     case .anchors: ("a YAML document", .count(100_000, of: "anchors"))
     case .aliasedValues:

@@ -25,6 +25,50 @@ struct GroupTests {
     """
   }
 
+  @Test func aLaterHeirOfAMappingHasItsPositions() {
+    let text = Self.text(
+      defaults: "{roles: [worker], system: {sysctls: {vm.swappiness: 1, net.ipv4.ip_forward: 0}}}"
+    )
+    let found = SpecFixture.read(text.replacing("control-plane, worker", with: "control-plane"))
+      .diagnostics
+      .filter { $0.severity == .error }
+    #expect(found.map { "\($0.position.line):\($0.position.column)" } == ["5:72"])
+    #expect(found.first?.message.hasSuffix("(b inherits it)") == true)
+  }
+
+  @Test func aBrokenFirstHeirHidesNoError() {
+    let text = Self.text(defaults: "{roles: [worker], labels: {kubernetes.io/x: y}}")
+    let found = SpecFixture.read(text.replacing("name: a,", with: "name: a, group: none,"))
+      .diagnostics
+    #expect(found.contains { $0.message.hasPrefix("Kubernetes reserves") })
+  }
+
+  @Test(arguments: [(1990, false), (2000, true)])
+  func theLimitCountsWhatHostsInherit(hosts: Int, isRefused: Bool) {
+    let labels = (0..<1000).map { "l\($0): v" }.joined(separator: ", ")
+    let more = (2..<hosts).map {
+      "    - {name: h\($0), group: big, ssh: h\($0), nodeIP: 198.18.\($0 / 250).\($0 % 250 + 1)}\n"
+    }
+    let text = Self.text(group: "{roles: [worker], labels: {\(labels)}}")
+      .replacing(
+        "  kubernetes:",
+        with: more.joined() + "  network: {podCIDR: 10.128.0.0/9}\n  kubernetes:"
+      )
+    let errors = SpecFixture.read(text).diagnostics.filter { $0.severity == .error }.map(\.message)
+    #expect(
+      errors.map { $0.hasPrefix("the hosts inherit more than 4,000,000") }
+        == (isRefused ? [true] : [])
+    )
+  }
+
+  @Test func hostsByRoleFollowEachChange() throws {
+    let original = try #require(SpecFixture.read(Self.text(defaults: "{roles: [worker]}")).spec)
+    var changed = original
+    #expect(original.hosts(with: .etcd).count == 1)
+    changed.hosts[1].roles = [.etcd]
+    #expect([changed, original].map { $0.hosts(with: .etcd).count } == [2, 1])
+  }
+
   private static func hosts(_ text: String) throws -> [HostSpec] {
     let result = SpecFixture.read(text)
     #expect(result.diagnostics == [])

@@ -97,7 +97,9 @@ extension SpecReader {
   {
     var root = root
     root["spec"]?["hosts"] = nil
-    let spec = ClusterModel.codec.read(HostLayers.resolved(root, &context), SpecPath(), &context)
+    let spec = HostLayers.resolved(root, &context).flatMap {
+      ClusterModel.codec.read($0, SpecPath(), &context)
+    }
     let found = ordered(context.diagnostics.filter { $0.keyPath != hostsPath.description })
     guard let spec, !found.contains(where: { $0.severity == .error }) else {
       return SpecResult(diagnostics: found)

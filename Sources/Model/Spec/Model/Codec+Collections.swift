@@ -49,7 +49,7 @@ extension Codec {
         return items
       },
       write: { .array($0.map(item.write)) }
-    )
+    ).readOnce
   }
 
   /// One item, or a list of them.
@@ -132,6 +132,15 @@ extension Codec {
           }
         )
       }
+    ).readOnce
+  }
+
+  /// This codec, which decodes a value once for all hosts that inherit it.
+  private var readOnce: Self {
+    Self(
+      shape: shape,
+      read: { node, path, context in context.once(path) { read(node, path, &$0) } },
+      write: write
     )
   }
 

@@ -107,9 +107,10 @@ extension Codec where Value == String {
     pattern: String,
     maximumLength: Int = 253
   ) -> Self {
-    text(noun, example: example, pattern: pattern, maximumLength: maximumLength) { text in
-      let expression = try? Regex(pattern).matchingSemantics(.unicodeScalar)
-      return expression.flatMap { try? $0.wholeMatch(in: text) } == nil ? nil : text
+    let expression = Pattern(pattern)
+    let verdicts = Memo<String, Bool>()
+    return text(noun, example: example, pattern: pattern, maximumLength: maximumLength) { text in
+      verdicts.result(for: text) { expression.matches(text) } ? text : nil
     }
   }
 }

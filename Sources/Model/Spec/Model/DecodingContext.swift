@@ -20,6 +20,12 @@ package struct DecodingContext {
   var openGroups: [OpenGroup] = []
   /// An error in a value that many hosts inherit is reported once.
   private var said: Set<Diagnostic> = []
+  /// How often something was reported, with repeats.
+  private var reports: Int = 0
+  /// The collections that hosts inherit whole, by where they are written, and their first heirs.
+  private var inherited: [SpecPath: (heir: SpecPath, value: any Sendable)] = [:]
+  /// For each further heir, the first one, which has the positions of the items.
+  private var twins: [SpecPath: SpecPath] = [:]
 
   package init(start: SourcePosition) {
     places = [SpecPath(): start]
@@ -35,6 +41,36 @@ package struct DecodingContext {
   /// Records which key in the file supplies the value of `path`.
   mutating func note(_ path: SpecPath, from origin: Origin) {
     origins[path] = origin
+  }
+
+  /// Decodes a collection, unless an earlier host has inherited the same one without a complaint.
+  mutating func once<Value: Sendable>(_ path: SpecPath, _ decode: (inout Self) -> Value?) -> Value?
+  {
+    let source: Origin = origin(path)
+    guard source.host != nil, source.path != path else { return decode(&self) }
+    if let known = inherited[source.path], let value = known.value as? Value {
+      if known.heir != path { twins[path] = known.heir }
+      return value
+    }
+    let before: Int = reports
+    let value: Value? = decode(&self)
+    if let value, reports == before, isSound(path) { inherited[source.path] = (path, value) }
+    return value
+  }
+
+  /// Whether an earlier host has inherited the same collection, which rules need to check only once.
+  func isRepeated(_ path: SpecPath) -> Bool { twins[path] != nil }
+
+  private func position(of path: SpecPath) -> SourcePosition? {
+    if let own = places[path] { return own }
+    var outer: SpecPath? = twins.isEmpty ? nil : path.parent
+    while let current = outer {
+      if let first = twins[current] {
+        return places[SpecPath(steps: first.steps + path.steps.dropFirst(current.steps.count))]
+      }
+      outer = current.parent
+    }
+    return nil
   }
 
   /// Whether the key is set directly at this path, rather than in `hostDefaults` or a group.
@@ -53,14 +89,14 @@ package struct DecodingContext {
   func place(_ path: SpecPath) -> SourcePosition? {
     var path: SpecPath? = path
     while let current = path {
-      if let position = places[current] { return position }
+      if let position = position(of: current) { return position }
       path = current.parent
     }
     return nil
   }
 
   /// Whether the file has the key.
-  func isWritten(_ path: SpecPath) -> Bool { places[path] != nil }
+  func isWritten(_ path: SpecPath) -> Bool { position(of: path) != nil }
 
   /// Whether the value at `path` can be checked further: neither it nor a parent has an error.
   func isSound(_ path: SpecPath) -> Bool {
@@ -107,6 +143,7 @@ package struct DecodingContext {
     suggestion: String? = nil,
     severity: Diagnostic.Severity = .error
   ) {
+    reports += 1
     guard let position = position ?? place(path) else { return }
     let origin = origin(path)
     var diagnostic = Diagnostic(severity, at: position, keyPath: origin.path.description, message)

@@ -235,18 +235,19 @@ enum SettingsModel {
 }
 
 extension Codec where Value == String {
-  private static let proxyPattern =
+  private static let proxyPattern = Pattern(
     "^https?://([A-Za-z0-9._-]+|\\[[0-9A-Fa-f:]+\\])(:[0-9]{1,5})?/?$"
+  )
 
   fileprivate static var proxyURL: Self {
-    text("a proxy's URL", example: "http://proxy.example.com:3128", pattern: proxyPattern) {
+    text("a proxy's URL", example: "http://proxy.example.com:3128", pattern: proxyPattern.text) {
       (text) throws(ParseError) in
       guard !text.contains("@") else {
         throw ParseError(
           "has a user or a password, and the spec must not contain secrets: set httpProxy.login"
         )
       }
-      return (try? Regex(proxyPattern).wholeMatch(in: text)) == nil ? nil : text
+      return proxyPattern.matches(text) ? text : nil
     }
   }
 

@@ -77,7 +77,7 @@ enum HostRules {
       + "roles (`node-role.`, `kubernetes.io/role`), `node-restriction.` and those that "
       + "a node may set itself."
   ) { spec, context in
-    for (path, host) in context.hosts(of: spec, with: "labels") {
+    for (path, host) in context.hosts(of: spec, with: "labels") where !context.isRepeated(path) {
       for key in host.labels.keys.sorted() where !Catalog.standard.usersMaySet(label: key) {
         context.error(
           path[key],

@@ -10,10 +10,11 @@ enum SystemRules {
     _ spec: ClusterSpec,
     _ context: DecodingContext
   ) -> [(path: SpecPath, file: HostFileSpec)] {
-    context.hosts(of: spec, with: "system").flatMap { path, host in
-      host.system.files.enumerated().map { (path: path["files"][$0], file: $1) }
-    }
-    .filter { context.isSound($0.path) }
+    context.hosts(of: spec, with: "system").filter { path, _ in !context.isRepeated(path["files"]) }
+      .flatMap { path, host in
+        host.system.files.enumerated().map { (path: path["files"][$0], file: $1) }
+      }
+      .filter { context.isSound($0.path) }
   }
 
   private static let contents = SpecRule(
@@ -48,13 +49,14 @@ enum SystemRules {
       + "`plan` refuses every other path that Kubewright writes on the host."
   ) { spec, context in
     let all = files(spec, context).filter { context.isSound($0.path["path"]) }
-    let byHost = Dictionary(grouping: all, by: \.path.parent)
+    let byHost: [SpecPath?: Set<String>] = Dictionary(grouping: all, by: \.path.parent)
+      .mapValues { Set($0.map(\.file.path)) }
     for (path, file) in all {
       func isIn(_ other: String) -> Bool { (file.path + "/").hasPrefix(other + "/") }
       if let found = reserved.first(where: { $0.paths.contains(where: isIn) }) {
         context.error(path["path"], "\(file.path) \(found.why)")
-      } else if let outer = byHost[path.parent]?.map(\.file.path)
-        .first(where: { $0 != file.path && isIn($0) })
+      } else if let outer = file.path.indices.filter({ file.path[$0] == "/" })
+        .map({ String(file.path[..<$0]) }).first(where: byHost[path.parent, default: []].contains)
       {
         context.error(path["path"], "\(file.path) is inside \(outer), which is a file")
       }
@@ -77,8 +79,10 @@ enum SystemRules {
         let why = setting.reason.prefix(1).lowercased() + setting.reason.dropFirst().dropLast()
         context.error(path["sysctls"][setting.key], "must be \(setting.value) on a worker (\(why))")
       }
-      for (key, value) in host.system.sysctls.sorted(by: <)
-      where key.contains("*") && key.hasSuffix(".forwarding") && value != "1" {
+      let forwarding: [String: String] = host.system.sysctls.filter {
+        $0.key.hasSuffix(".forwarding")
+      }
+      for (key, value) in forwarding.sorted(by: <) where key.contains("*") && value != "1" {
         context.error(path["sysctls"][key], "could block pod traffic: name each interface")
       }
       for key in ofProxy where proxySets && host.system.sysctls[key] != nil {

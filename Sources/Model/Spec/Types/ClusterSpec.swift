@@ -25,7 +25,8 @@ package struct ClusterSpec: Sendable, Equatable {
   /// False for an operation that must work without any chart, including preset charts.
   package var usesCharts = true
   /// The hosts, in file order; a session adds the members of open groups.
-  package var hosts: [HostSpec]
+  package var hosts: [HostSpec] { didSet { hostIndex = HostIndex() } }
+  private(set) var hostIndex = HostIndex()
   package var openGroups: [OpenGroup] = []
   @Boxed package var maintenance: MaintenanceSpec = MaintenanceSpec()
   @Boxed package var offsite: OffsiteSpec? = nil
@@ -89,9 +90,7 @@ package struct ClusterSpec: Sendable, Equatable {
 
   /// Whether nodes without an API server run a local load balancer in front of the API servers.
   package var balancesLocally: Bool {
-    // This runs for every host, so stop the search at the second match.
-    !isEKS && controlPlane.endpoint == nil
-      && hosts.lazy.filter { $0.roles.contains(.controlPlane) }.dropFirst().first != nil
+    !isEKS && controlPlane.endpoint == nil && hosts(with: .controlPlane).count > 1
   }
 
   /// The DNS name that all etcd members share; nil with a single member, or with user-provided CAs.
@@ -103,7 +102,7 @@ package struct ClusterSpec: Sendable, Equatable {
 
   /// Returns the hosts with `role`, in the order of the file.
   package func hosts(with role: Role) -> [HostSpec] {
-    hosts.filter { $0.roles.contains(role) }
+    hostIndex.summary(of: hosts).byRole[role] ?? []
   }
 }
 

@@ -56,7 +56,8 @@ extension ClusterSpec {
     let own =
       HostService.all(apiPort: controlPlane.port) + [network.podNetwork?.daemon].compactMap(\.self)
     let ports =
-      own.flatMap { $0.open.flatMap(\.ports) + $0.local } + [22] + hosts.compactMap { $0.ssh?.port }
+      own.flatMap { $0.open.flatMap(\.ports) + $0.local } + [22]
+      + hostIndex.summary(of: hosts).sshPorts
     return Set(ports + presetPorts.flatMap(\.ports)).filter(network.nodePorts.contains).sorted()
   }
 

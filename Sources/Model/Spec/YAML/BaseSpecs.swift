@@ -41,7 +41,7 @@ struct BaseSpecs {
   private var layers: [Layer] = []
   private var visited: Set<String> = []
   /// The size of all files so far, with their aliases expanded.
-  private var size: (values: Int, bytes: Int) = (0, 0)
+  private var size = ExpandedSize()
 
   /// Returns one document for `root` and its bases; nil after an error.
   static func resolved(
@@ -76,19 +76,13 @@ struct BaseSpecs {
     rebased(root, .record(ClusterModel.shapes), directories)
   }
 
-  private mutating func count(_ node: YAMLNode) {
-    size.values += 1 + node.entries.count
-    size.bytes += node.text?.utf8.count ?? node.entries.reduce(0) { $0 + $1.key.utf8.count }
-    for child in node.items + node.entries.map(\.value) { count(child) }
-  }
-
   private mutating func add(
     _ layer: Layer,
     chain: [(identity: String, name: String)],
     _ context: inout DecodingContext
   ) {
     defer { layers.append(layer) }
-    count(layer.root)
+    size.add(layer.root)
     for (limit, used) in [(Limit.values, size.values), (.spec, size.bytes)] where used > limit.most
     {
       return context.add(SpecReader.exceeding(limit, at: layer.root.position))

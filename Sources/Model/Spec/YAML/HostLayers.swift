@@ -24,10 +24,21 @@ struct HostLayers {
   private var groups: [String: [Layer]] = [:]
 
   /// Returns the file with complete hosts, and checks the defaults and groups on their own.
-  static func resolved(_ root: YAMLNode, _ context: inout DecodingContext) -> YAMLNode {
+  ///
+  /// The result is nil if the hosts inherit too much.
+  static func resolved(_ root: YAMLNode, _ context: inout DecodingContext) -> YAMLNode? {
     guard let spec = root["spec"] else { return root }
     let layers = Self(spec, &context)
     guard case .sequence(let hosts)? = spec["hosts"]?.content else { return root }
+    guard layers.inheritedValues(of: hosts) <= Limit.inheritedValues.most else {
+      context.reject(
+        SpecPath("spec", "hosts"),
+        at: spec["hosts"]?.position,
+        "the hosts inherit more than \(Limit.inheritedValues.text) together: give each setting "
+          + "only to the hosts that need it"
+      )
+      return nil
+    }
     var unused = Set(layers.groups.keys)
     var root = root
     root["spec"]?["hosts"]?.content = .sequence(
@@ -72,6 +83,16 @@ struct HostLayers {
         }
       }
       groups[entry.key] = checked(Layer(path: path, node: node), &context)
+    }
+  }
+
+  private func inheritedValues(of hosts: [YAMLNode]) -> Int {
+    func count(_ layers: [Layer]) -> Int {
+      layers.reduce(into: ExpandedSize()) { $0.add($1.node) }.values
+    }
+    let sizes: [String: Int] = groups.mapValues(count)
+    return hosts.reduce(count(defaults) * hosts.count) {
+      $0 + (sizes[$1["group"]?.text ?? ""] ?? 0)
     }
   }
 

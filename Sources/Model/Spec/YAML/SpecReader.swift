@@ -168,7 +168,8 @@ package enum SpecReader {
 
   /// Decodes a spec, and checks the rules between its keys.
   static func checked(_ root: YAMLNode, _ context: inout DecodingContext) -> ClusterSpec? {
-    var spec = ClusterModel.codec.read(HostLayers.resolved(root, &context), SpecPath(), &context)
+    guard let resolved = HostLayers.resolved(root, &context) else { return nil }
+    var spec = ClusterModel.codec.read(resolved, SpecPath(), &context)
       .map { NetworkRules.completed(ControlPlaneRules.completed($0, &context), context) }
     spec = spec.map { PresetRules.completed($0, context) }
     spec?.recordSources(context)

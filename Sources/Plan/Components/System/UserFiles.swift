@@ -8,6 +8,20 @@ package struct UserFiles: Sendable, Equatable {
   private var contents: [String: Sensitive]
   /// The plaintext of the encrypted files.
   private var decrypted: [String: Sensitive]
+  private let findings = Memo<Source, Finding>()
+
+  private struct Source: Hashable, Sendable {
+    let path: String?
+    let text: String?
+  }
+
+  /// What a search of a file has found.
+  private struct Finding: Sendable {
+    let hasKey: Bool
+    /// Whether SOPS has encrypted it; it then reveals no password.
+    let isSealed: Bool
+    let hasCredential: Bool
+  }
 
   /// `contents` is keyed by the paths in the spec.
   package init(_ contents: [String: [UInt8]] = [:], decrypted: [String: [UInt8]] = [:]) {
@@ -33,7 +47,23 @@ package struct UserFiles: Sendable, Equatable {
       return (text.reveal(), true)
     }
     let bytes = try file.from.map(stored) ?? Array((file.content ?? "").utf8)
-    return (bytes, file.isSecret || bytes.firstRange(of: "PRIVATE KEY".utf8) != nil)
+    return (bytes, file.isSecret || finding(in: file, bytes).hasKey)
+  }
+
+  /// Whether the `bytes` of a file seem to hold a credential, or are one of the `passwords`.
+  func looksSecret(_ file: HostFileSpec, _ bytes: [UInt8], passwords: [String]) -> Bool {
+    let found: Finding = finding(in: file, bytes)
+    return !found.isSealed && (found.hasCredential || file.from.map(passwords.contains) == true)
+  }
+
+  private func finding(in file: HostFileSpec, _ bytes: [UInt8]) -> Finding {
+    findings.result(for: Source(path: file.from, text: file.content)) {
+      Finding(
+        hasKey: bytes.firstRange(of: "PRIVATE KEY".utf8) != nil,
+        isSealed: SOPSFormat(of: String(decoding: bytes, as: UTF8.self)) != nil,
+        hasCredential: Redactor.findsCredential(in: bytes)
+      )
+    }
   }
 
   /// Returns the digest of the file on this machine, if the host gets it decrypted.

@@ -11,6 +11,20 @@ import Values
 struct UserSystemResources {
   private let context: HostContext
   private var wanted: [StagedResource]
+  /// The resources of the components, each with the path that it takes.
+  private let managed: [(resource: Resource, path: String, isDirectory: Bool)]
+  /// The words of each unit's file, by the name of the unit.
+  private var unitWords: [String: Set<Substring>] = [:]
+
+  private init(context: HostContext, wanted: [StagedResource]) {
+    self.context = context
+    self.wanted = wanted
+    managed = wanted.map(\.resource).map { resource in
+      if case .sysctl(let setting) = resource { return (resource, setting.dropInPath, false) }
+      return (resource, resource.id.name, resource.id.kind == Directory.kind)
+    }
+    for case .file(let file) in wanted.map(\.resource) { noteWords(of: file) }
+  }
 
   /// The reason for all resources from `system`.
   ///
@@ -31,7 +45,7 @@ struct UserSystemResources {
     preparation.findReaders(of: files.map { ResourceID(kind: File.kind, name: $0.path) })
     for name in system.packages { try preparation.add(package: name) }
     for name in system.kernelModules { preparation.add(module: name) }
-    for (key, value) in system.sysctls.sorted(by: <) { preparation.add(sysctl: key, value) }
+    preparation.add(sysctls: system.sysctls)
     return preparation.wanted
   }
 
@@ -65,11 +79,8 @@ struct UserSystemResources {
     let cluster: ClusterSpec = context.cluster
     let logins = cluster.registries.map(\.login) + [cluster.network.httpProxy?.login]
     let passwords: [String] = (logins.compactMap(\.self) + cluster.chartLogins).map(\.passwordFile)
-    // A SOPS file that stays encrypted on the host reveals no password, so it is not treated as a
-    // secret.
     let looksSecret: Bool =
-      !isSecret && SOPSFormat(of: String(decoding: bytes, as: UTF8.self)) == nil
-      && (spec.from.map(passwords.contains) == true || Redactor.findsCredential(in: bytes))
+      !isSecret && context.userFiles.looksSecret(spec, bytes, passwords: passwords)
     var file = File(
       path: spec.path,
       content: isSecret || looksSecret ? .secret(Sensitive(bytes)) : .open(bytes),
@@ -80,14 +91,15 @@ struct UserSystemResources {
     file.decryptedFrom = try context.userFiles.encryptedDigest(of: spec)
     // A directory or a mount of a component must be there before the files in it.
     let directories = wanted.indices.filter {
-      wanted[$0].resource.id.kind == Directory.kind
-        && spec.path.hasPrefix(wanted[$0].resource.id.name + "/")
+      guard case .directory = wanted[$0].resource else { return false }
+      return spec.path.hasPrefix(wanted[$0].resource.id.name + "/")
     }
     let directory = directories.max { (wanted[$0].stage, $0) < (wanted[$1].stage, $1) }
     wanted.insert(
       StagedResource(directory.map { wanted[$0].stage } ?? .prepare, .file(file)),
       at: directory.map { $0 + 1 } ?? BinaryMount.resources(context).count
     )
+    noteWords(of: file)
     for index in wanted.indices {
       guard case .unit(var unit) = wanted[index].resource, isInConfigHash(unit, file.path) else {
         continue
@@ -113,20 +125,22 @@ struct UserSystemResources {
   /// Changing this rule would invalidate the hashes that hosts have stored, and restart their
   /// services.
   private func isInConfigHash(_ unit: Unit, _ path: String) -> Bool {
-    let unitFile = "\(UnitFile.directory)/\(unit.name)"
-    if path.hasPrefix(unitFile + ".d/") { return true }
-    return wanted.contains { item in
-      guard case .file(let file) = item.resource, file.path == unitFile else { return false }
-      return String(decoding: file.bytes, as: UTF8.self)
-        .split { " =,\"\n".contains($0) }.contains { $0 == path }
+    path.hasPrefix("\(UnitFile.directory)/\(unit.name).d/")
+      || unitWords[unit.name]?.contains(path[...]) == true
+  }
+
+  private mutating func noteWords(of file: File) {
+    let directory: String = UnitFile.directory + "/"
+    guard file.path.hasPrefix(directory) else { return }
+    let words: [Substring] = String(decoding: file.bytes, as: UTF8.self).split {
+      $0 == " " || $0 == "=" || $0 == "," || $0 == "\"" || $0 == "\n"
     }
+    unitWords[String(file.path.dropFirst(directory.count)), default: []].formUnion(words)
   }
 
   private func checkPath(_ path: String) throws {
-    for resource in wanted.map(\.resource) where resource.reason != Self.reason {
-      var name = resource.id.name
-      if case .sysctl(let setting) = resource { name = setting.dropInPath }
-      let isDirectory = resource.id.kind == Directory.kind
+    for (resource, name, isDirectory) in managed where name.hasPrefix(path) || path.hasPrefix(name)
+    {
       guard name == path || name.hasPrefix(path + "/") || !isDirectory && path.hasPrefix(name + "/")
       else { continue }
       let key = SpecKeys.key(of: resource, on: context.host)
@@ -173,16 +187,20 @@ struct UserSystemResources {
     append(.kernelModule(KernelModule(name: name, reason: Self.reason)))
   }
 
-  /// Adds a sysctl; the user's value replaces that of a component.
+  /// Adds sysctls; the user's value replaces that of a component.
   ///
   /// Spec validation rejects changes to the sysctls that nodes require.
-  private mutating func add(sysctl key: String, _ value: String) {
-    let setting = Resource.sysctl(Sysctl(key: key, value: value, reason: Self.reason))
-    guard let index = wanted.firstIndex(where: { $0.resource.id == setting.id }) else {
-      return append(setting)
+  private mutating func add(sysctls: [String: String]) {
+    let places: [ResourceID: Int] = Dictionary(zip(wanted.map(\.resource.id), 0...)) { min($0, $1) }
+    for (key, value) in sysctls.sorted(by: <) {
+      let setting = Resource.sysctl(Sysctl(key: key, value: value, reason: Self.reason))
+      guard let index = places[setting.id] else {
+        append(setting)
+        continue
+      }
+      if case .sysctl(let own) = wanted[index].resource, own.value == value { continue }
+      wanted[index].resource = setting
     }
-    if case .sysctl(let own) = wanted[index].resource, own.value == value { return }
-    wanted[index].resource = setting
   }
 
   private mutating func append(_ resource: Resource) {
