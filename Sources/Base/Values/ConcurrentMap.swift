@@ -43,6 +43,19 @@ extension Array where Element: Sendable {
     }
   }
 
+  /// Splits the array wherever `key` changes.
+  package func runs<Key: Equatable>(of key: (Element) -> Key) -> [[Element]] {
+    var runs: [[Element]] = []
+    var last: Key?
+    for element in self {
+      let next: Key = key(element)
+      if last != .some(next) { runs.append([]) }
+      runs[runs.count - 1].append(element)
+      last = .some(next)
+    }
+    return runs
+  }
+
   /// Splits the array into parts of at most `size` elements.
   package func chunks(of size: Int) -> [[Element]] {
     stride(from: 0, to: count, by: size).map { Array(self[$0..<Swift.min($0 + size, count)]) }

@@ -28,18 +28,23 @@ extension KubernetesAPI {
   static let managedFields: [String] = ["metadata", "managedFields"]
 
   /// Like `skim`, but asks the server to send only the `metadata` of each object.
-  package func listMetadata<Item>(_ path: String, _ read: (JSONValue) -> Item) async throws
+  package func listMetadata<Item>(_ path: String, limit: Int = .max, _ read: (JSONValue) -> Item)
+    async throws
     -> [Item]
   {
     let type: String = "application/json;as=PartialObjectMetadataList;g=meta.k8s.io;v=v1"
     return try await SecureClient.$accepted.withValue("\(type),application/json") {
-      try await skim(path, read)
+      try await ListReader(api: self, path: path, skipped: Self.managedFields, limit: limit).all(
+        read
+      ).items
     }
   }
 
-  /// Like `list`, but lets the server answer from its cache instead of reading all objects in etcd.
+  /// Like `skim`, but lets the server answer from its cache instead of reading all objects in etcd.
   package func listCached(_ path: String) async throws -> [JSONValue] {
-    try await ListReader(api: self, path: path, mayBeStale: true).all { $0 }.items
+    try await ListReader(api: self, path: path, skipped: Self.managedFields, mayBeStale: true).all {
+      $0
+    }.items
   }
 
   /// Returns the resourceVersion from which a watch gets only the later changes of a collection.

@@ -22,6 +22,21 @@ package enum ApplyOrder {
       .map(\.element)
   }
 
+  /// Built-in kinds whose objects admission does not read when it completes or checks another object.
+  private static let independent: Set<String> = [
+    "Deployment", "StatefulSet", "DaemonSet", "CronJob", "Ingress", "HorizontalPodAutoscaler",
+    "PodDisruptionBudget",
+  ]
+
+  /// Returns a name that neighbors in the order share if they can be applied at the same time.
+  ///
+  /// Other kinds keep their order: an Ingress gets only a default class that exists before it.
+  package static func batch(of object: APIObject) -> String {
+    // The parent names the kinds of the members, so an interrupted run finds them.
+    if ApplySet.isParent(object) { return "parent" }
+    return object.isBuiltIn && independent.contains(object.kind) ? "" : "\(object.groupKind)"
+  }
+
   /// Returns the kinds in deletion order: a webhook without its pods could block other deletions.
   package static func forRemoval(_ kinds: [GroupKind]) -> [GroupKind] {
     kinds.filter { last.contains($0.kind) } + kinds.filter { !last.contains($0.kind) }
@@ -33,6 +48,11 @@ package enum ApplyOrder {
   package static func mayRejectPods(_ object: APIObject) -> Bool {
     object.groupKind.group == "admissionregistration.k8s.io"
       || ["ResourceQuota", "LimitRange"].contains(object.kind)
+  }
+
+  /// Whether a change of the object may change the API server's answer to other objects.
+  package static func altersAnswers(_ object: APIObject) -> Bool {
+    mayRejectPods(object) || callsServer(object) || object.kind == "CustomResourceDefinition"
   }
 
   /// Whether the object may need a running pod: to serve it, or to define its kind.

@@ -37,7 +37,7 @@ package struct ComparisonScope: Sendable {
   /// nil if nothing is removed.
   package var handover: OwnershipTransfer?
 
-  var all: [APIObject] { wanted.values.flatMap(\.self) }
+  package var all: [APIObject] { wanted.values.flatMap(\.self) }
 
   /// The objects to compare, in the order of their stages.
   package var compared: [(stage: Stage, object: APIObject)] {

@@ -27,6 +27,10 @@ package struct ObjectComparison: Sendable {
     package var step = Step.apply
     /// The names of the claims that a StatefulSet deletes when it scales down.
     var lostClaims: [String]
+    /// The object that the comparison has found in the API.
+    package var present: JSONValue?
+    /// Whether a later comparison of the same two objects needs no dry run.
+    var isReusable: Bool = false
 
     package init(object: APIObject, path: String, change: ObjectChange, lostClaims: [String] = []) {
       self.object = object
@@ -56,6 +60,16 @@ package struct ObjectComparison: Sendable {
   /// The pending objects that admission forbids until the run has applied their prerequisites.
   private(set) var forbidden: [APIObject] = []
   package private(set) var prerequisites = Prerequisites(changing: [])
+
+  /// The results that the steps of this plan can reuse, by identity.
+  ///
+  /// There are none if the run changes how the API server answers, as a CRD or a webhook does.
+  package var reusable: [String: Pending] {
+    let all: [Pending] = pending.values.flatMap(\.self)
+    let changing: [APIObject] = all.map(\.object) + removals.compactMap(\.live)
+    guard !changing.contains(where: ApplyOrder.altersAnswers) else { return [:] }
+    return Dictionary(all.filter(\.isReusable).map { ($0.object.identity, $0) }) { $1 }
+  }
 
   package var faults: [Failure] { rejected.map(\.failure) }
 

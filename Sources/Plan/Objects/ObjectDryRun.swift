@@ -64,6 +64,11 @@ package struct ObjectDryRun: Sendable {
     object = object.keepingIgnoredFields(of: present)
   }
 
+  /// Whether an earlier result holds, because neither the object nor the live one has changed.
+  package func repeats(_ earlier: ObjectComparison.Pending) -> Bool {
+    earlier.path == path && earlier.object.content == object.content && earlier.present == present
+  }
+
   /// The dry run of the change itself.
   package var request: Request? {
     guard !hasRun, let method else { return nil }
@@ -190,7 +195,9 @@ package struct ObjectDryRun: Sendable {
   private func refused(_ refusal: ApplyResult.Rejection, remedy: String? = nil) -> Outcome {
     var failure = object.failure(refusal)
     failure.remedy = remedy
-    return .refused(refusal, failure, pending: pending())
+    var later: ObjectComparison.Pending = pending()
+    later.isReusable = false
+    return .refused(refusal, failure, pending: later)
   }
 
   private func replacement() -> ObjectComparison.Pending {
@@ -233,12 +240,15 @@ package struct ObjectDryRun: Sendable {
         }
     }
     change.summary = summary ?? change.summary
-    return ObjectComparison.Pending(
+    var found = ObjectComparison.Pending(
       object: object,
       path: path,
       change: change,
       lostClaims: lostClaims
     )
+    found.present = present
+    found.isReusable = run == nil && summary == nil && (after != nil || present == nil)
+    return found
   }
 }
 

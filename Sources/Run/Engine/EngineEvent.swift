@@ -27,6 +27,8 @@ package enum EngineEvent: Sendable {
   case stepFailed(host: String, step: String, message: String)
   /// A health check waits until `what` is true; `detail` says why it is not yet.
   case waiting(what: String, detail: String)
+  /// Work on many objects has come this far.
+  case counted(what: String, done: Int, total: Int)
   case healthCheckPassed(String)
   case note(String)
   /// The last phase has ended, and the service waits for its next job.

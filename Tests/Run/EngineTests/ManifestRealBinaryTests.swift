@@ -106,14 +106,14 @@ private struct Cluster {
     ]
     try await convert(by: ["strategy": "Webhook", "webhook": webhook], works: false)
     try await Time.$source.withValue(JumpingTime()) {
-      let warnings = try await reader.changes(of: desired(kind)).warnings
+      let warnings = try await reader.changes(of: desired(kind)).comparison.warnings
       #expect(warnings.map { $0.contains("Gear.hooked.test") } == [true])
       let failure = await #expect(throws: Failure.self) { try await apply(removal, of: kind) }
       #expect(failure?.what.contains("gear/a") == true)
     }
     try await convert(by: ["strategy": "None", "webhook": .null], works: true)
     #expect(try await up(kind, about: "a") == ["no longer in the spec"])
-    #expect(try await reader.changes(of: desired(kind)).warnings == [])
+    #expect(try await reader.changes(of: desired(kind)).comparison.warnings == [])
   }
 
   /// An APIService without its Service hides the objects of a custom kind, until it is reset.
@@ -158,7 +158,7 @@ private struct Cluster {
     }
     #expect(failures?.description.contains("rule/new: is not applied") == true)
     #expect(try await api.get("/api/v1/namespaces/default/configmaps/repair") != nil)
-    let warnings: [String] = try await reader.changes(of: desired("")).warnings
+    let warnings: [String] = try await reader.changes(of: desired("")).comparison.warnings
     #expect(warnings.map { $0.contains("Rule.far.test") } == [true])
 
     async let applied: Void = apply(changes, of: text)

@@ -114,6 +114,8 @@ actor Progress {
       await console.log("  \(host): \(step) FAILED: \(message)")
     case .waiting(let what, let detail):
       await status(wait.status(what, reason: detail, at: .now))
+    case .counted(let what, let done, let total):
+      await status("\(what): \(done) of \(total)", meter("\(what) \(total)", done, of: total))
     case .healthCheckPassed(let name):
       let steps = done.values.reduce(0, +)
       // The next health check may have no steps of its own.

@@ -21,6 +21,9 @@ package struct ObjectRemoval: Sendable {
   ///
   /// `patch` is used instead if the object would be invalid without those fields.
   package var withdrawal: APIObject?
+
+  /// The kind of a member of the ApplySet; nil for a record.
+  package var kind: GroupKind? { live?.groupKind }
 }
 
 extension ObjectRemoval {

@@ -1,5 +1,7 @@
 // SPDX-License-Identifier: Apache-2.0
 
+import Values
+
 /// A step in the API, which touches only the objects that it lists and Kubewright's record of them.
 ///
 /// Releases are named `NAMESPACE/NAME`.
@@ -72,17 +74,5 @@ package enum ObjectStep: Sendable, Equatable {
       case .nextPlan: nil
       }
     }
-  }
-}
-
-extension [ObjectChange] {
-  /// Splits the list wherever `key` changes.
-  fileprivate func runs<Key: Equatable>(of key: (ObjectChange) -> Key) -> [[ObjectChange]] {
-    var runs: [[ObjectChange]] = []
-    for change in self {
-      if runs.last.map({ key($0[0]) == key(change) }) != true { runs.append([]) }
-      runs[runs.count - 1].append(change)
-    }
-    return runs
   }
 }

@@ -76,10 +76,11 @@ package struct Deletion: Sendable {
     let poll = Poll(until: "the deleted objects are gone", timeout: limit, events)
     var open: [Self] = all
     while true {
-      var rest: [(deletion: Self, failure: Failure)] = []
-      for deletion in open {
-        if let failure = try await deletion.obstacle() { rest.append((deletion, failure)) }
-      }
+      let rest: [(deletion: Self, failure: Failure)] = try await open.concurrentMap(
+        limit: KubernetesAPI.requestLimit
+      ) { deletion in
+        try await deletion.obstacle().map { (deletion: deletion, failure: $0) }
+      }.compactMap(\.self)
       guard let first = rest.first, try await poll.again(first.failure.cause) else {
         return rest.map(\.failure)
       }

@@ -24,9 +24,11 @@ struct NodeApplier: Sendable {
   }
 
   /// Patches the workers' Nodes; returns all Nodes as they were before.
-  func patch(_ api: KubernetesAPI, events: EventSink) async throws -> [String: JSONValue] {
+  func patch(_ api: KubernetesAPI, events: @escaping EventSink) async throws -> [String: JSONValue]
+  {
     let nodes = try await api.nodes(for: planner)
-    for host in planner.hosts where try await patch(host, nodes[host.name], api) {
+    _ = try await planner.hosts.concurrentMap(limit: KubernetesAPI.requestLimit) { host in
+      guard try await patch(host, nodes[host.name], api) else { return }
       await events(.stepDone(host: "api", step: host.patch.name))
     }
     return nodes

@@ -17,6 +17,7 @@ struct ObjectApplier: Sendable {
     try await reader.clients.patient.withAnyAPI { api in
       try await ObjectStepRunner(
         desired: reader.planned(api),
+        reusable: reader.reusable,
         isBlind: reader.isBlind,
         timeout: healthCheck.timeout,
         skippedNodes: reader.spec.skippedNodes,

@@ -13,6 +13,8 @@ import Values
 /// Runs one step in the API, with the objects that were rendered for its plan.
 struct ObjectStepRunner: Sendable {
   let desired: DesiredObjects
+  /// The results of the plan's dry runs, by identity.
+  var reusable: [String: ObjectComparison.Pending] = [:]
   /// Whether the plan was made without the API; changes that it missed are left to the next plan.
   var isBlind = false
   /// How long one hook may take, or a rollout without progress.
@@ -23,7 +25,7 @@ struct ObjectStepRunner: Sendable {
   let api: KubernetesAPI
   let events: EventSink
 
-  var reader: ComparisonReader { ComparisonReader(api: api) }
+  var reader: ComparisonReader { ComparisonReader(api: api, reusable: reusable) }
 
   func run(_ step: ObjectStep) async throws {
     switch step {
@@ -62,7 +64,7 @@ struct ObjectStepRunner: Sendable {
 
   /// Applies the listed objects that still differ.
   ///
-  /// It compares them again, because earlier steps may have installed their CRDs and webhooks.
+  /// It compares them again, because the cluster may have changed since the plan.
   private func apply(_ listed: [ObjectChange]) async throws {
     var left = Dictionary(listed.map { ($0.identity, $0) }) { first, _ in first }
     let what = "the API serves all object kinds"
@@ -90,29 +92,52 @@ struct ObjectStepRunner: Sendable {
   private func prune(_ listed: [ObjectChange]) async throws {
     let found: ObjectComparison = try await reader.comparison(of: desired, only: [])
     for kind in found.unreadable { try kind.refuse(listed) }
-    var deletions: [Deletion] = []
+    let removals: [String: [ObjectRemoval]] = Dictionary(
+      grouping: found.removals,
+      by: \.change.identity
+    )
+    // Accept any loss that the plan listed for this step. An object with several owners is
+    // garbage-collected with whichever owner is deleted last.
+    let losses: [Loss] = listed.flatMap(\.losses)
+    var due: [(shown: ObjectChange, removal: ObjectRemoval)] = []
     for shown in listed {
-      let removal = found.removals.first {
-        $0.change.identity == shown.identity && $0.change.action == shown.action
+      var covered: ObjectChange = shown
+      covered.losses = losses
+      guard
+        let removal = removals[shown.identity]?.first(where: { $0.change.action == shown.action }),
+        try removal.change.isCovered(by: covered, isBlind: isBlind)
+      else { continue }
+      due.append((shown, removal))
+    }
+    let writer: ObjectWriter = writer(found.prerequisites)
+    let tally = Tally("remove objects", total: due.count, events)
+    var deletions: [Deletion?] = []
+    for batch in due.runs(of: \.removal.kind) {
+      // All records are in one object.
+      let width: Int = batch.first?.removal.kind == nil ? 1 : KubernetesAPI.requestLimit
+      deletions += try await batch.concurrentMap(limit: width) { shown, removal in
+        let begun: Deletion? = try await remove(removal, as: shown, writer)
+        await tally.finish(shown.name)
+        return begun
       }
-      // Accept any loss that the plan listed for this step. An object with several owners is
-      // garbage-collected with whichever owner is deleted last.
-      var covered = shown
-      covered.losses = listed.flatMap(\.losses)
-      guard let removal, try removal.change.isCovered(by: covered, isBlind: isBlind) else {
-        continue
-      }
-      if let patch = removal.patch {
-        if try await !withdrawFields(removal) { _ = try await api.merge(patch, into: removal.path) }
-      } else if shown.phase == .earlyRemovals {
-        try await writer(found.prerequisites).delete(removal.path, shown.name, api)
-      } else {
-        deletions.append(try await Deletion(of: removal.path, shown.name, api))
-      }
-      await events(.stepDone(host: "api", step: shown.name))
     }
     // A later step may release an object, such as a claim that a pod still uses.
-    try await Deletion.finishOrWarn(deletions, events)
+    try await Deletion.finishOrWarn(deletions.compactMap(\.self), events)
+  }
+
+  /// Returns the deletion if it may still be under way.
+  private func remove(_ removal: ObjectRemoval, as shown: ObjectChange, _ writer: ObjectWriter)
+    async throws -> Deletion?
+  {
+    if let patch = removal.patch {
+      if try await !withdrawFields(removal) { _ = try await api.merge(patch, into: removal.path) }
+      return nil
+    }
+    guard shown.phase == .earlyRemovals else {
+      return try await Deletion(of: removal.path, shown.name, api)
+    }
+    try await writer.delete(removal.path, shown.name, api)
+    return nil
   }
 
   /// Removes the fields that Kubewright manages from an object, with an empty server-side apply.

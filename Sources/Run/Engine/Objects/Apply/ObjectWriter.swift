@@ -21,15 +21,46 @@ struct ObjectWriter: Sendable {
   /// How long admission caches may take to see a ServiceAccount, class or schema from this run.
   private static let cacheDelay = Duration.seconds(10)
 
+  /// Writes the objects of each batch in parallel.
+  ///
+  /// Those that the API server refuses then take turns in their order, because one may need another.
   func apply(_ changes: [ObjectComparison.Pending], _ api: KubernetesAPI) async throws {
-    for pending in changes {
-      if pending.step == .replace { try await delete(pending.path, pending.change.name, api) }
-      if pending.step != .record { try await apply(pending, api) }
-      // Record a Job after applying it, so that an interruption runs it twice rather than never.
-      if let record = JobRuns.patch(recording: pending.object) {
-        _ = try await api.merge(record, into: ApplySet.path)
+    let tally = Tally("apply objects", total: changes.count, events)
+    for var rest in changes.runs(of: { ApplyOrder.batch(of: $0.object) }) {
+      while !rest.isEmpty {
+        rest = try await refused(among: rest, api, tally)
+        guard let first = rest.first else { break }
+        try await applyInTurn(first, api)
+        await tally.finish(rest.removeFirst().change.name)
       }
-      await events(.stepDone(host: "api", step: pending.change.name))
+    }
+  }
+
+  /// Tries each object once; returns the refused ones, and the Jobs, whose records share one object.
+  private func refused(among all: [ObjectComparison.Pending], _ api: KubernetesAPI, _ tally: Tally)
+    async throws -> [ObjectComparison.Pending]
+  {
+    try await all.concurrentMap(limit: KubernetesAPI.requestLimit, weight: \.object.requestWeight) {
+      pending -> ObjectComparison.Pending? in
+      guard pending.step == .apply, JobRuns.patch(recording: pending.object) == nil else {
+        return pending
+      }
+      guard case .refused = try await write(pending, api) else {
+        await tally.finish(pending.change.name)
+        return nil
+      }
+      var later: ObjectComparison.Pending = pending
+      later.present = nil
+      return later
+    }.compactMap(\.self)
+  }
+
+  private func applyInTurn(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
+    if pending.step == .replace { try await delete(pending.path, pending.change.name, api) }
+    if pending.step != .record { try await apply(pending, api) }
+    // Record a Job after applying it, so that an interruption runs it twice rather than never.
+    if let record = JobRuns.patch(recording: pending.object) {
+      _ = try await api.merge(record, into: ApplySet.path)
     }
   }
 
@@ -40,24 +71,14 @@ struct ObjectWriter: Sendable {
 
   func apply(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws {
     let object = pending.object
+    var unread: ObjectComparison.Pending = pending
+    unread.present = nil
     let what = "the API server accepts \(object.title)"
     let timeout: Duration = Self.timeout * api.client.timeFactor
     let cacheDelay: Duration = Self.cacheDelay * api.client.timeFactor
     let poll = Poll(until: what, timeout: timeout + webhookTimeout, events)
     while true {
-      let result: ApplyResult
-      do {
-        result = try await api.apply(
-          object,
-          at: pending.path,
-          present: try await api.get(pending.path),
-          by: method,
-          warn: { await report($0, about: object) }
-        )
-      } catch let failure as Failure where failure.isServerError {
-        result = .refused(ApplyResult.Rejection(failure))
-      }
-      guard case .refused(let refusal) = result else { return }
+      guard case .refused(let refusal) = try await write(unread, api) else { return }
       let mayBeStale = prerequisites.mayAccept(object, isForbidden: refusal.isForbidden)
       let start = refusal.isNotFound ? .zero : webhookTimeout
       let limit = refusal.mayPass ? timeout + start : mayBeStale ? cacheDelay : .zero
@@ -71,6 +92,26 @@ struct ObjectWriter: Sendable {
         }
         throw failure
       }
+    }
+  }
+
+  /// A new object is looked up once more: a controller may have created it with its namespace, and
+  /// it then is not ours to delete.
+  private func write(_ pending: ObjectComparison.Pending, _ api: KubernetesAPI) async throws
+    -> ApplyResult
+  {
+    do {
+      var present: JSONValue? = pending.present
+      if present == nil { present = try await api.get(pending.path) }
+      return try await api.apply(
+        pending.object,
+        at: pending.path,
+        present: present,
+        by: method,
+        warn: { await report($0, about: pending.object) }
+      )
+    } catch let failure as Failure where failure.isServerError || failure.status == 429 {
+      return .refused(ApplyResult.Rejection(failure))
     }
   }
 

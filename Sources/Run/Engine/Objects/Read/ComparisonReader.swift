@@ -13,11 +13,13 @@ import Values
 /// Reads the data for comparing objects from one API server; its only writes are dry runs.
 struct ComparisonReader: Sendable {
   let api: KubernetesAPI
+  /// The results of the plan's dry runs, by identity.
+  var reusable: [String: ObjectComparison.Pending] = [:]
 
-  /// Returns the object changes by stage, the skipped objects, and warnings about missed changes.
+  /// Returns the object changes by stage, the skipped objects, and the comparison behind them.
   /// - Throws: `Failures` if the API server rejects an object that hosts need.
   func changes(of wanted: DesiredObjects) async throws -> (
-    lines: [Stage: [ObjectChange]], skippedObjects: SkippedObjects, warnings: [String]
+    lines: [Stage: [ObjectChange]], skippedObjects: SkippedObjects, comparison: ObjectComparison
   ) {
     let found = try await comparison(of: wanted)
     var desired: DesiredObjects = wanted
@@ -28,7 +30,7 @@ struct ComparisonReader: Sendable {
     if ready > 0, try await isOlder(than: desired.minor) { ready = 0 }
     var changes = found.changes
     changes[.addons] = try await lines(of: desired, found, ready: ready)
-    return (changes, desired.skippedObjects, found.warnings)
+    return (changes, desired.skippedObjects, found)
   }
 
   func lines(of desired: DesiredObjects, _ found: ObjectComparison, ready: Int) async throws
@@ -83,23 +85,28 @@ struct ComparisonReader: Sendable {
     served.expect(objects)
     let resources = served
     let isSupported = try await supportsDryRuns
-    async let unwanted = members(scope, resources)
-    // Weight requests by size: a large CustomResourceDefinition occupies an API server for a
-    // second.
-    let results = try await objects.concurrentMap(limit: KubernetesAPI.requestLimit) {
-      1 + $0.content.encoded.count / 16_384
-    } _: { object -> (outcome: ObjectDryRun.Outcome, warnings: [String]) in
+    var listed = LiveObjects(api: api)
+    var orphans: Orphans = try await members(scope, resources, into: &listed)
+    try await listed.list(objects, among: scope.all, resources)
+    let live: LiveObjects = listed
+    let results = try await objects.concurrentMap(
+      limit: KubernetesAPI.requestLimit,
+      weight: \.requestWeight
+    ) { object -> (outcome: ObjectDryRun.Outcome, warnings: [String]) in
       guard let resource = resources[object] else {
         let outage: Failure? = resources.outages[object.apiVersion]
         return (outage.map { .unavailable(object, $0) } ?? .unknownKind(object), [])
       }
-      return try await outcome(of: scope.dryRun(of: object, resource, isSupported: isSupported))
+      return try await outcome(
+        scope.dryRun(of: object, resource, isSupported: isSupported),
+        of: object.identity,
+        in: live
+      )
     }
     let outcomes: [ObjectDryRun.Outcome] = results.map(\.outcome)
     var tooNew: Set<String> = []
     for identity in ObjectComparison.schemaErrors(among: outcomes)
     where try await isOlder(than: scope.minor) { tooNew.insert(identity) }
-    var orphans: Orphans = try await unwanted
     if let handover = scope.handover { try await addCharts(to: &orphans, handover) }
     var compared = ObjectComparison(scope, outcomes: outcomes, tooNew: tooNew, orphans)
     compared.add(zip(results, objects).map { ServerWarnings($0.warnings, about: $1) })
@@ -122,15 +129,18 @@ struct ComparisonReader: Sendable {
     return running.minor < minor
   }
 
-  private func outcome(of dryRun: ObjectDryRun) async throws -> (
-    outcome: ObjectDryRun.Outcome, warnings: [String]
-  ) {
+  private func outcome(_ dryRun: ObjectDryRun, of identity: String, in live: LiveObjects)
+    async throws -> (
+      outcome: ObjectDryRun.Outcome, warnings: [String]
+    )
+  {
     var dryRun = dryRun
     do {
-      dryRun.note(present: try await api.get(dryRun.path))
+      dryRun.note(present: try await live.object(at: dryRun.path))
     } catch let failure as Failure where failure.isServerError {
       return (dryRun.outcome(unreadable: failure), [])
     }
+    if let earlier = reusable[identity], dryRun.repeats(earlier) { return (.pending(earlier), []) }
     let (result, warnings) = try await send(dryRun.request)
     let (creation, others) = try await send(dryRun.creation(after: result))
     return (dryRun.outcome(result, creation: creation), warnings + others)
@@ -150,28 +160,33 @@ struct ComparisonReader: Sendable {
     return (result, warnings.withLock { $0 })
   }
 
-  private func members(_ scope: ComparisonScope, _ resources: APIResources) async throws
+  private func members(
+    _ scope: ComparisonScope,
+    _ resources: APIResources,
+    into live: inout LiveObjects
+  ) async throws
     -> Orphans
   {
-    let selector =
-      "?labelSelector=\(ApplySet.memberLabel.replacing("/", with: "%2F"))%3D\(ApplySet.id)"
     let found = try await scope.kinds.concurrentMap(limit: 16) {
-      kind -> (removals: [ObjectRemoval], unreadable: UnreadableKind?) in
+      [live] kind -> (members: [JSONValue], unreadable: UnreadableKind?) in
       do {
         guard let resource = resources[kind] else {
           if let outage = resources.outage(of: kind) { throw outage }
           // A kind that the cluster no longer serves has no objects either.
           return ([], nil)
         }
-        let list = try await api.list(resource.everywhere + selector)
-        return (ObjectRemoval.all(in: list, of: kind, resource, scope), nil)
+        return (try await live.members(of: resource), nil)
       } catch let failure as Failure {
         guard let unreadable = UnreadableKind(kind, listFailure: failure) else { throw failure }
         return ([], unreadable)
       }
     }
     var orphans = Orphans()
-    orphans.removals = found.flatMap(\.removals)
+    for (kind, list) in zip(scope.kinds, found) {
+      guard let resource = resources[kind] else { continue }
+      orphans.removals += ObjectRemoval.all(in: list.members, of: kind, resource, scope)
+      live.add(members: list.members, of: kind.kind, resource)
+    }
     orphans.unreadable = found.compactMap(\.unreadable)
     for (claim, path) in orphans.claimPaths { orphans.claims[claim] = try await api.get(path) }
     return orphans
@@ -204,4 +219,9 @@ struct ComparisonReader: Sendable {
     }
     return times.max()
   }
+}
+
+extension APIObject {
+  /// Its share of the requests in flight: a large CRD occupies an API server for a second.
+  var requestWeight: Int { 1 + content.encoded.count / 16_384 }
 }

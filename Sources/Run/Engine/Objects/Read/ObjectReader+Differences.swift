@@ -15,6 +15,7 @@ extension ObjectReader {
     let skippedObjects: SkippedObjects
     let changes: [Stage: [ObjectChange]]
     let warnings: [String]
+    let reusable: [String: ObjectComparison.Pending]
   }
 
   typealias EarlyAnswer = Result<Differences, any Error>
@@ -60,7 +61,8 @@ extension ObjectReader {
       releases: releases,
       skippedObjects: found.skippedObjects,
       changes: changes,
-      warnings: found.warnings
+      warnings: found.comparison.warnings,
+      reusable: found.comparison.reusable
     )
   }
 }

@@ -24,6 +24,8 @@ package struct ObjectReader: Sendable {
   private var releases: [Release] = []
   private(set) var skippedObjects = SkippedObjects()
   private var comparisonWarnings: [String] = []
+  /// The results of the plan's dry runs, by identity.
+  private(set) var reusable: [String: ObjectComparison.Pending] = [:]
   /// Whether the plan was made without the API.
   private(set) var isBlind = false
   /// Whether the API may have nodes that are not workers in the spec.
@@ -95,6 +97,7 @@ package struct ObjectReader: Sendable {
         releases = found.releases
         skippedObjects = found.skippedObjects
         comparisonWarnings = found.warnings
+        reusable = found.reusable
         return found.changes
       } catch let failure as Failure where failure.kind == .unreachable {
         // Plan without the API, since earlier stages will repair it. On EKS they cannot.

@@ -23,15 +23,21 @@ struct Rollouts: Sendable {
   /// Reads the rollouts of `workloads`, ignoring pods that need one of the broken `nodes`.
   init(of workloads: [APIObject], without nodes: Set<String>, _ api: KubernetesAPI) async throws {
     let resources = try await api.resources(of: Set(workloads.map(\.apiVersion)))
+    var live = LiveObjects(api: api)
+    try await live.list(workloads, among: workloads, resources)
     let found = try await workloads.concurrentMap(limit: KubernetesAPI.requestLimit) {
-      workload -> (rollout: Workload?, reason: String?, pods: [PodView]) in
+      [live] workload -> (rollout: Workload?, reason: String?, pods: [PodView]) in
       guard let resource = resources[workload] else { return (nil, nil, []) }
       let path = resource.path(name: workload.name, namespace: workload.namespace)
-      guard let object = try await api.get(path) else {
+      guard let object = try await live.object(at: path) else {
         return (nil, "\(workload.title) is missing", [])
       }
       guard let rollout = Workload(WorkloadView(object)) else { return (nil, nil, []) }
       guard let missing = rollout.missing else { return (rollout, nil, []) }
+      // Pods tell nothing yet, and the controller manager takes only some workloads a second.
+      guard WorkloadView(object).isObserved else {
+        return (rollout, "\(workload.title): \(missing)", [])
+      }
       let all = try await api.pods(in: workload.namespace ?? "default", labels: rollout.podLabels)
       let newest = RolloutWatch.newest(all)
       let lacksNode: Bool = newest.contains { PodProblem($0)?.kind == .unschedulable }
@@ -45,6 +51,7 @@ struct Rollouts: Sendable {
     for (workload, state) in zip(workloads, found) {
       counts["updated \(workload.identity)"] = state.rollout?.updated
       counts["available \(workload.identity)"] = state.rollout?.available
+      counts["complete \(workload.identity)"] = state.reason == nil ? 1 : 0
       guard let reason = state.reason else { continue }
       unfinished.append(PendingCondition(name: workload.workloadName, text: reason))
       pods += state.pods
