@@ -214,7 +214,7 @@ extension World {
     if path.hasPrefix("/v3/cluster/") { try CrashInjector.pass() }
     let id = body?["ID"]?.string.flatMap(Int.init)
     switch path {
-    case "/v3/kv/range": return secret(body?["key"]?.string ?? "", in: cluster)
+    case "/v3/kv/range": return secrets(body ?? [:], in: cluster)
     case "/v3/cluster/member/add":
       let url = body?["peerURLs"]?[0]?.string ?? ""
       let isLearner = body?["isLearner"]?.bool ?? false

@@ -63,19 +63,28 @@ extension World {
     guard request.kind.name == "Secret", let name = request.name,
       let secret = ownSecrets(in: store).first(where: { $0["metadata"]?["name"]?.string == name })
     else { return nil }
-    if method == "PUT" {
+    if method != "GET" {
       etcds[store].secrets[name] = host.services["kube-apiserver"]?.secretKeys.first
     }
     return secret
   }
 
-  /// Answers a request to etcd for the value of a secret.
-  func secret(_ key: String, in cluster: Int) -> JSONValue {
-    let path = String(decoding: Data(base64Encoded: key) ?? Data(), as: UTF8.self)
-    let name = path.split(separator: "/").last.map(String.init) ?? ""
-    guard let key = etcds[cluster].secrets[name] else { return [:] }
-    // An accent on the colon, as random bytes may be.
-    let value = Data("k8s:enc:secretbox:v1:\(key):\u{301}".utf8).base64EncodedString()
-    return ["kvs": [["value": .string(value)]]]
+  /// Answers a request to etcd for one secret, or for a range of them.
+  func secrets(_ request: JSONValue, in cluster: Int) -> JSONValue {
+    func text(_ field: String) -> String? {
+      request[field]?.string.flatMap { Data(base64Encoded: $0) }.map {
+        String(decoding: $0, as: UTF8.self)
+      }
+    }
+    let start = text("key") ?? ""
+    let range = start..<(text("range_end") ?? start + "\0")
+    let items = etcds[cluster].secrets.sorted(by: <).compactMap { name, key -> JSONValue? in
+      let path = "/registry/secrets/default/\(name)"
+      guard range.contains(path) else { return nil }
+      // An accent on the colon, as random bytes may be.
+      let value = Data("k8s:enc:secretbox:v1:\(key):\u{301}".utf8).base64EncodedString()
+      return ["key": .string(Data(path.utf8).base64EncodedString()), "value": .string(value)]
+    }
+    return ["kvs": .array(items)]
   }
 }

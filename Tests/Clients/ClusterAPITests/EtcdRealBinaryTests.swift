@@ -35,7 +35,7 @@ struct EtcdRealBinaryTests {
     print(port, flush=True)
     """
 
-  @Test func aFullDatabaseIsReportedAndSaved() async throws {
+  private func withEtcd(_ body: @escaping @Sendable (EtcdAPI) async throws -> Void) async throws {
     try await TLSServer.with(script: Self.script) { server in
       try await SecureClient.with(
         base: "https://127.0.0.1:\(server.port)",
@@ -44,32 +44,60 @@ struct EtcdRealBinaryTests {
           try server.read("client.crt"),
           key: Sensitive(try server.read("client.key"))
         )
-      ) { client in
-        let etcd = EtcdAPI(client: client)
-        let empty = try await etcd.status()
-        #expect(empty.isLeader && empty.alarm == nil)
-        #expect(try await etcd.members().map(\.id) == [empty.member])
+      ) { try await body(EtcdAPI(client: $0)) }
+    }
+  }
 
-        let value = JSONValue.string(Data(count: 300_000).base64EncodedString())
-        for _ in 1...100 {
-          if (try? await etcd.call("kv/put", ["key": "YQ==", "value": value])) == nil { break }
-          // etcd compares the quota with the file, which it writes every 100 ms.
-          try await Task.sleep(for: .milliseconds(100))
-        }
-        // etcd raises the alarm in the background.
-        for _ in 1...50 {
-          if try await etcd.status().isFull { break }
-          try await Task.sleep(for: .milliseconds(200))
-        }
-        #expect(try await etcd.status().alarm == EtcdAPI.outOfSpace)
-
-        var snapshot: [UInt8] = []
-        try await etcd.snapshot { snapshot += $0 }
-        let digest = Digest(of: Array(snapshot.dropLast(32)))
-        let size = snapshot.count
-        let end = Hex.encode(Array(snapshot.suffix(32)))
-        #expect(size > 2_000_000 && digest.hex == end)
+  @Test func secretsWithAnotherKeyAreFoundOnAllPages() async throws {
+    try await withEtcd { etcd in
+      var values = [
+        "secrets/z/plain": "k8s\0", "secrets/z/near": "k8s:enc:aescbc:v1:key22:x",
+        "secretsx/a": "x",
+      ]
+      for number in 10..<70 {
+        values["secrets/a/\(number)"] =
+          "k8s:enc:secretbox:v1:key\(number % 20 == 0 ? 1 : 2):\u{301}:key2:"
       }
+      for (key, value) in values {
+        let (key, value) = (Data("/registry/\(key)".utf8), Data(value.utf8))
+        _ = try await etcd.call(
+          "kv/put",
+          [
+            "key": .string(key.base64EncodedString()),
+            "value": .string(value.base64EncodedString()),
+          ]
+        )
+      }
+      let found = try await EncryptedSecrets(in: etcd, key: "key2")
+      #expect(found.count == 62 && found.others == ["a/20", "a/40", "a/60", "z/near", "z/plain"])
+    }
+  }
+
+  @Test func aFullDatabaseIsReportedAndSaved() async throws {
+    try await withEtcd { etcd in
+      let empty = try await etcd.status()
+      #expect(empty.isLeader && empty.alarm == nil)
+      #expect(try await etcd.members().map(\.id) == [empty.member])
+
+      let value = JSONValue.string(Data(count: 300_000).base64EncodedString())
+      for _ in 1...100 {
+        if (try? await etcd.call("kv/put", ["key": "YQ==", "value": value])) == nil { break }
+        // etcd compares the quota with the file, which it writes every 100 ms.
+        try await Task.sleep(for: .milliseconds(100))
+      }
+      // etcd raises the alarm in the background.
+      for _ in 1...50 {
+        if try await etcd.status().isFull { break }
+        try await Task.sleep(for: .milliseconds(200))
+      }
+      #expect(try await etcd.status().alarm == EtcdAPI.outOfSpace)
+
+      var snapshot: [UInt8] = []
+      try await etcd.snapshot { snapshot += $0 }
+      let digest = Digest(of: Array(snapshot.dropLast(32)))
+      let size = snapshot.count
+      let end = Hex.encode(Array(snapshot.suffix(32)))
+      #expect(size > 2_000_000 && digest.hex == end)
     }
   }
 }

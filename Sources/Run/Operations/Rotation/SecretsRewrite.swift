@@ -2,8 +2,6 @@
 
 import ClusterAPI
 import Engine
-import Essentials
-import Manifests
 import PKI
 import Spec
 import Values
@@ -12,62 +10,53 @@ import Values
 struct SecretsRewrite: Sendable {
   let session: ClusterSession
 
-  /// Rewrites every Secret, which encrypts it with the first key, and checks the result in etcd.
+  /// Rewrites the Secrets that etcd has with another key, so a repeated run continues the last one.
+  ///
+  /// Returns the number of all Secrets.
   func run() async throws -> Int {
-    await session.events(.phase("encrypt all secrets again"))
-    let clients = try await session.stateReader.recordedControlPlane().clients
-    let secrets = try await clients.withAnyAPI { api in
-      let secrets = try await api.listMetadata("/api/v1/secrets") { secret in
-        (ObjectView(secret).namespace, ObjectView(secret).name)
-      }
-      for (namespace, name) in secrets {
-        try await rewrite("/api/v1/namespaces/\(namespace)/secrets/\(name)", api)
-      }
-      return secrets
-    }
-    let key = try await session.stateReader.recordedControlPlane().clients.pki?.encryptionKeys.first
-    let mark = ":\(key?.name ?? ""):"
-    let members = session.cluster.hosts(with: .etcd).map(\.name)
-    let left = try await clients.withAnyEtcd(of: members) { etcd in
-      var left: [String] = []
-      for (namespace, name) in secrets {
-        // Secrets that were deleted meanwhile have no value.
-        guard let value = try await etcd.value(of: "/registry/secrets/\(namespace)/\(name)") else {
-          continue
-        }
-        // The value starts with `k8s:enc:secretbox:v1:key2:`. Decode only ASCII, because the
-        // ciphertext could form a combining character that merges with the last colon and breaks
-        // the match.
-        let start = String(decoding: value.prefix { $0 < 128 }, as: UTF8.self)
-        if !start.hasPrefix("k8s:enc:") || !start.contains(mark) {
-          left.append("\(namespace)/\(name)")
+    let what: String = "encrypt all secrets again"
+    await session.events(.phase(what))
+    let clients: ClusterClients = try await session.stateReader.recordedControlPlane().clients
+    let due: [String] = try await stored(clients).others
+    var done: Int = 0
+    for part in due.chunks(of: KubernetesAPI.requestLimit * 8) {
+      await session.events(.counted(what: what, done: done, total: due.count))
+      try await clients.withAnyAPI { api in
+        _ = try await part.concurrentMap(limit: KubernetesAPI.requestLimit) {
+          try await EncryptedSecrets.rewrite($0, through: api)
         }
       }
-      return left
+      done += part.count
     }
-    guard left.isEmpty else {
+    let found: EncryptedSecrets = try await stored(clients)
+    guard found.others.isEmpty else {
       throw Failure(
         .step,
-        "\(left.count) secrets are not encrypted with the new key, so the old one stays",
-        why: left.prefix(10).joined(separator: "\n"),
+        "\(found.others.count) secrets are not encrypted with the new key, so the old one stays",
+        why: found.others.prefix(10).map { TerminalText.escape($0) }.joined(separator: "\n"),
         remedy: "run the same command again"
       )
     }
-    return secrets.count
+    if found.count == 0 { try await requireNone(clients) }
+    return found.count
   }
 
-  private func rewrite(_ path: String, _ api: KubernetesAPI) async throws {
-    for _ in 0..<Self.attempts {
-      guard let secret = try await api.get(path) else { return }
-      do {
-        _ = try await api.replace(secret, at: path)
-        return
-      } catch let failure as Failure where failure.status == 409 {
-        // The Secret changed in the meantime.
-        continue
-      }
+  private func stored(_ clients: ClusterClients) async throws -> EncryptedSecrets {
+    try await clients.withAnyEtcd(of: session.cluster.hosts(with: .etcd).map(\.name)) {
+      try await EncryptedSecrets(in: $0, key: clients.pki?.encryptionKeys.first?.name ?? "")
     }
   }
 
-  private static let attempts = 5
+  /// Secrets in another place than the usual one would be unreadable without the old key.
+  private func requireNone(_ clients: ClusterClients) async throws {
+    let isEmpty: Bool = try await clients.withAnyAPI {
+      try await $0.listMetadata("/api/v1/secrets", limit: 1) { _ in }.isEmpty
+    }
+    guard !isEmpty else { return }
+    throw Failure(
+      .step,
+      "the API has secrets that etcd does not show, so the old key stays",
+      remedy: "run the same command again, and check that API servers use the etcd of the spec"
+    )
+  }
 }

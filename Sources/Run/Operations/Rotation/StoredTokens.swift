@@ -47,8 +47,11 @@ struct StoredTokens: Sendable {
       // Restart the timeout on progress, because large clusters have thousands of these Secrets.
       if before.map({ old.count < $0 }) ?? true { poll.extend() }
       before = old.count
-      for secret in old where secret.key != key {
-        try await clients.withAnyAPI { try await replace(secret, key, $0) }
+      try await clients.withAnyAPI { api in
+        _ = try await old.filter { $0.key != key }.concurrentMap(limit: KubernetesAPI.requestLimit)
+        {
+          try await replace($0, key, api)
+        }
       }
       guard try await poll.again(first.title) else {
         throw Failure(
