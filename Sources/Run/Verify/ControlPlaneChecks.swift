@@ -111,8 +111,9 @@ struct ControlPlaneChecks: Sendable {
           ? try await clients.withAnyAPI { try await $0.nodes() }
           : try await clients.nodes(hosts.map(\.name))
         // A kubelet that has just started again may not have reported its state yet.
+        let byName: [String: NodeStatus] = Dictionary(nodes.map { ($0.name, $0) }) { $1 }
         let isWaiting = hosts.contains { host in
-          nodes.first { $0.name == host.name }.flatMap { Self.problem(of: $0, host, in: cluster) }
+          byName[host.name].flatMap { Self.problem(of: $0, host, in: cluster) }
             != nil
         }
         guard !isWaiting else { throw CheckFailure("", isTransient: true) }

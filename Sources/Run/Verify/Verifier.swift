@@ -61,14 +61,12 @@ package struct Verifier: Sendable {
     let nodes = try await control.nodes(besides: others)
     checks += nodes.map { $0.involving($0.subject) }
     let ready = Set(nodes.filter(\.passed).map(\.subject))
-    for host in cluster.hosts(with: .worker) where ready.contains(host.name) {
-      // EKS's own DaemonSets recognize hybrid nodes by these labels.
-      let own = cluster.controlPlane.eks?.hybrid?.nodeLabels ?? [:]
-      let labels = host.labels.merging(own) { $1 }
-      checks += try await LabelSelection.checks(node: host.name, labels: labels, retries: retries) {
-        path in
-        try await clients.withAnyAPI { try await $0.list(path) }
-      }
+    // EKS's own DaemonSets recognize hybrid nodes by these labels.
+    let own: [String: String] = cluster.controlPlane.eks?.hybrid?.nodeLabels ?? [:]
+    let labels: [(String, [String: String])] = cluster.hosts(with: .worker)
+      .filter { ready.contains($0.name) }.map { ($0.name, $0.labels.merging(own) { $1 }) }
+    checks += try await LabelSelection.checks(of: labels, retries: retries) {
+      try await clients.withAnyAPI { try await $0.skim("/api/v1/nodes") { $0 } }
     }
     let workloads = try await inNamespace(control: control, ready: ready)
     return try await checks + certificates + workloads

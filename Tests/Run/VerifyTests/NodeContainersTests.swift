@@ -66,38 +66,45 @@ import Values
 }
 
 @Suite struct LabelSelectionTests {
+  private static let labels = ["runtime": "crio", "node.example.com/tier": "a"]
+
   private static func nodes(_ name: String, ready: String) -> [JSONValue] {
-    JSONValue.parse(
-      Array(
-        """
-        {"items": [{"metadata": {"name": "other"}}, {"metadata": {"name": "\(name)"}, "status":
-          {"conditions": [{"type": "Ready", "status": "\(ready)", "message": "no network"}]}}]}
-        """.utf8
-      )
-    )?["items"]?.array ?? []
+    let labels = JSONValue.object(Self.labels.mapValues(JSONValue.string))
+    let condition: JSONValue = ["type": "Ready", "status": .string(ready), "message": "no network"]
+    return [
+      ["metadata": ["name": "other", "labels": labels]], ["metadata": ["name": "bare"]],
+      [
+        "metadata": ["name": .string(name), "labels": labels],
+        "status": ["conditions": [condition]],
+      ],
+    ]
   }
 
-  @Test func findsAReadyNodeByEachLabel() async throws {
-    let labels = ["runtime": "crio", "node.example.com/tier": "a"]
-    let checks = try await LabelSelection.checks(node: "a", labels: labels) { path in
-      let expected = ["runtime%3Dcrio", "node.example.com%2Ftier%3Da"]
-        .map { "/api/v1/nodes?labelSelector=\($0)" }
-      return expected.contains(path) ? Self.nodes("a", ready: "True") : []
+  @Test func findsAReadyNodeByEachLabelInOneList() async throws {
+    var lists = 0
+    let checks = try await LabelSelection.checks(of: [
+      ("a", Self.labels), ("bare", ["runtime": "crio"]),
+    ]) {
+      lists += 1
+      return Self.nodes("a", ready: "True")
     }
-    #expect(checks.map(\.passed) == [true, true])
+    #expect(checks.map(\.passed) == [true, true, false] && lists == 1)
     #expect(
-      checks.map(\.subject) == ["a by label node.example.com/tier=a", "a by label runtime=crio"]
+      checks.prefix(2).map(\.subject) == [
+        "a by label node.example.com/tier=a", "a by label runtime=crio",
+      ]
     )
     #expect(checks[0].detail == "Ready, one of 2")
   }
 
   @Test(arguments: [
     ("b", "True", "is not among the 2 nodes with that label"),
-    ("a", "False", "NotReady: no network"),
+    ("a", "False", "NotReady: no network"), ("a", "", "no answer"),
   ])
   func failsForOtherNodesAndNotReady(name: String, ready: String, detail: String) async throws {
-    let checks = try await LabelSelection.checks(node: "a", labels: ["runtime": "crio"]) { _ in
-      Self.nodes(name, ready: ready)
+    let checks = try await LabelSelection.checks(of: [("a", ["runtime": "crio"])]) {
+      if ready.isEmpty { throw Failure(.unreachable, "no answer") }
+      return Self.nodes(name, ready: ready)
     }
     #expect(checks.map(\.passed) == [false] && checks.map(\.detail) == [detail])
   }
