@@ -102,6 +102,21 @@ identity() {
   first_line owner "${1%/*}/owner"
 }
 
+word_count() { count=$#; }
+
+# service_states UNIT...: `show` takes three times as long, but the is-active of systemd 197 ends at the
+# first unit that is not loaded.
+service_states() {
+  states=$(systemctl is-active "$@")
+  # shellcheck disable=SC2086 # one word for each unit
+  word_count $states
+  [ "$count" = $# ] || states=$(systemctl show -p ActiveState "$@" | sed -n 's/^ActiveState=//p')
+  for state in $states; do
+    printf 'service %s %s\n' "$state" "$1"
+    [ $# = 0 ] || shift
+  done
+} 2>/dev/null
+
 main() {
   echo 'kubewright-probe 1'
   printf 'time %s\n' "$(date +%s)"
@@ -155,13 +170,7 @@ main() {
     line=$(systemctl --version 2>/dev/null)
     printf 'systemd %s\n' "${line%%"$newline"*}"
     # shellcheck disable=SC2086 # one word for each unit
-    set -- $services
-    # The is-active of systemd 197 ends at the first unit that is not loaded.
-    for state in $(systemctl show -p ActiveState "$@" 2>/dev/null); do
-      case $state in ActiveState=*) ;; *) continue ;; esac
-      printf 'service %s %s\n' "${state#*=}" "$1"
-      [ $# = 0 ] || shift
-    done
+    service_states $services
   fi
   time_services
   logind
