@@ -55,14 +55,3 @@ package struct OpenWatches: Sendable, Equatable {
     return nil
   }
 }
-
-extension KubernetesAPI {
-  /// Returns when the leader of a component last renewed its lease; nil if there is none.
-  package func leaderRenewal(of component: String) async throws -> String? {
-    let path = "/apis/coordination.k8s.io/v1/namespaces/kube-system/leases/\(component)"
-    let reply = try await client.send("GET", path, deadline: .seconds(5))
-    let lease = JSONValue.parse(reply.body)?["spec"]
-    guard let holder = lease?["holderIdentity"]?.string, !holder.isEmpty else { return nil }
-    return lease?["renewTime"]?.string
-  }
-}

@@ -80,6 +80,26 @@ struct ClientEvidenceTests {
     #expect(pause == .seconds(wait))
   }
 
+  /// The service started between 12:00:10 and 12:00:11.5.
+  @Test(arguments: [
+    ("11:00:00.000000", "12:00:05.000000", true), ("11:00:00.000000", "12:00:11.000000", true),
+    // It has taken a free lease at once.
+    ("12:00:10.900000", "12:00:10.900000", false),
+    // The clock was set forward since it took the lease.
+    ("11:00:00.000000", "12:00:12.000000", false),
+  ])
+  func onlyTheLeaseOfAnEndedProcessIsReleased(acquired: String, renewed: String, isOver: Bool) {
+    let day = "2026-01-31T"
+    let start = ServiceStart(
+      earliest: "\(day)12:00:10Z",
+      latest: "\(day)12:00:11.500000Z",
+      age: .zero
+    )
+    #expect(
+      start.outlives(leaseAcquired: "\(day)\(acquired)Z", renewed: "\(day)\(renewed)Z") == isOver
+    )
+  }
+
   @Test func evidenceHoldsUntilTheNextStart() async {
     let followed = ReconnectedServers()
     let first = ["cp": ServiceStart(earliest: "1", latest: "1", age: .seconds(9))]

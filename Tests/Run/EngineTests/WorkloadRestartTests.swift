@@ -25,6 +25,7 @@ import Values
       var annotations: JSONValue = [:]
       /// Whether its budget forbids an eviction.
       var isProtected = false
+      var namespace = "shop"
     }
     let deployments: Mutex<[String: Deployment]>
 
@@ -73,7 +74,8 @@ import Values
     private static func object(_ name: String, _ deployment: Deployment) -> JSONValue {
       [
         "metadata": [
-          "name": .string(name), "namespace": "shop", "annotations": deployment.annotations,
+          "name": .string(name), "namespace": .string(deployment.namespace),
+          "annotations": deployment.annotations,
         ],
         "spec": deployment.spec,
         "status": [
@@ -106,24 +108,15 @@ import Values
   }
 
   @Test(
-    "no pod moves while proxies may not watch the API",
+    "without a count of watches, no pod moves while proxies may be backing off",
     arguments: [
       (WorkloadRestart.Purpose.newTokens, 5, 115), (.newCA, 20, 40), (.newTokens, 3600, 0),
     ]
   )
-  func youngServers(purpose: WorkloadRestart.Purpose, age: Int, pause: Int) async throws {
-    let server = Server(["web": .init()])
-    try await Time.$source.withValue(JumpingTime()) {
-      let start = Time.now
-      let clients = ClusterClients.simulated { method, path, body in
-        if method == "PATCH" { #expect(Time.now - start == Duration.seconds(pause)) }
-        return server.answer(method, path, body)
-      }
-      var restart = WorkloadRestart(clients, so: purpose, timeout: .seconds(180)) { _ in }
-      restart.serverAge = .seconds(age)
-      try await restart.run()
-    }
-    #expect(server.deployments.withLock { $0["web"]?.restarts } == 1)
+  func youngServers(purpose: WorkloadRestart.Purpose, age: Int, pause: Int) async {
+    let found = ["cp": ServiceStart(earliest: "1", latest: "1", age: .seconds(age))]
+    let rest = await ReconnectedServers().remainingPause(after: found, limit: purpose.longestPause)
+    #expect(rest == .seconds(pause))
   }
 
   @Test("what was broken, deleted or refused before only causes a warning")
@@ -252,6 +245,20 @@ import Values
     #expect(try await restart(server, tolerating: ["shop/db"]) == [])
   }
 
+  @Test func aBudgetHoldsUpOnlyItsNamespace() async throws {
+    let other = Server.Deployment(namespace: "web")
+    let server = Server([
+      "db": .init(isProtected: true), "z": .init(), "web-1": other, "web-2": other,
+    ])
+    let failure = await #expect(throws: Failure.self) { try await restart(server) }
+    #expect(failure?.remedy?.hasSuffix("--tolerate shop/db") == true)
+    #expect(
+      server.deployments.withLock { $0.mapValues(\.restarts) } == [
+        "db": 0, "z": 0, "web-1": 1, "web-2": 1,
+      ]
+    )
+  }
+
   @Test(arguments: [
     ("/etc/kubernetes/admin.conf", true, true), ("/etc/kubernetes/kube-vip.conf", true, true),
     ("/etc/haproxy/haproxy.cfg", true, false), ("/etc/kubernetes/admin.conf", false, false),
@@ -261,31 +268,5 @@ import Values
     let spec: JSONValue = ["hostNetwork": true, "volumes": [["hostPath": ["path": .string(path)]]]]
     let pod: JSONValue = ["metadata": ["annotations": annotations], "spec": spec]
     #expect(EndpointStaticPodCheck.mayHoldEndpoint(PodView(pod)) == holds)
-  }
-
-  @Test func thePodNetworkComesFirstAndNamespacesTakeTurns() {
-    func workload(
-      _ namespace: String,
-      _ name: String,
-      _ kind: Workload.Kind,
-      _ pod: JSONValue = [:]
-    )
-      -> RestartedWorkload
-    {
-      let metadata: JSONValue = ["namespace": .string(namespace), "name": .string(name)]
-      return RestartedWorkload(["metadata": metadata, "spec": ["template": ["spec": pod]]], kind)
-    }
-    let rounds = RestartedWorkload.rounds(of: [
-      workload("ceph", "mon-a", .deployment, ["hostNetwork": true]),
-      workload("ceph", "mon-b", .deployment), workload("apps", "db", .statefulSet),
-      workload("kube-system", "coredns", .deployment),
-      workload("net", "node", .daemonSet, ["volumes": [["hostPath": ["path": "/opt/cni/bin"]]]]),
-      workload("net", "typha", .deployment, ["hostNetwork": true]),
-    ])
-    #expect(
-      rounds.map { $0.map(\.name).joined(separator: " ") } == [
-        "net/typha", "net/node", "kube-system/coredns", "apps/db ceph/mon-a", "ceph/mon-b",
-      ]
-    )
   }
 }

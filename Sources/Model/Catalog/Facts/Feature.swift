@@ -51,6 +51,8 @@ package enum Feature: String, Sendable, CaseIterable {
   /// Pods get expiring bound tokens instead of legacy tokens, which stay valid as long as their
   /// Secret holds them.
   case boundTokens
+  /// The controller manager and the scheduler elect their leaders with nothing but a Lease.
+  case leadersUseLeases
   /// The kubelet speaks CRI v1, the only version that containerd 2 has.
   case criV1
   /// The kubelet works on cgroup v2.

@@ -63,7 +63,7 @@ package struct Applier: Sendable {
     Restorer(observedState: observedState, stateReader: stateReader)
   }
   private var clientHealth: ClientHealth {
-    ClientHealth(health: health, followed: stateReader.followed)
+    ClientHealth(healthCheck: healthCheck, fleet: fleet, followed: stateReader.followed)
   }
 
   /// - Throws: `Failure`, `Failures` or `DeferredObjectFailures`; the next run continues where this one stopped.
@@ -78,7 +78,11 @@ package struct Applier: Sendable {
       try await StepLoop.run(steps, in: state) { step, index in
         if let turn = turns[index] { await healthCheck.events(.turnBegan(turn)) }
         if index < lastWait {
-          noted.watches = try await clientHealth.baseline(noted.watches, before: step)
+          noted.watches = try await clientHealth.baseline(
+            noted.watches,
+            before: step,
+            in: observedState
+          )
         }
         do {
           try await KubernetesAPI.outlastingRecovery {

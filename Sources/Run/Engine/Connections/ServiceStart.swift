@@ -22,6 +22,13 @@ package struct ServiceStart: Sendable, Equatable {
     time >= earliest && time.prefix(Self.wholeSeconds) <= latest.prefix(Self.wholeSeconds)
   }
 
+  /// Whether an earlier process of the service took a lease, and has not renewed it since this start.
+  ///
+  /// The second test protects a running process from a clock that was set forward.
+  func outlives(leaseAcquired acquired: String, renewed: String) -> Bool {
+    acquired.prefix(Self.wholeSeconds) < earliest.prefix(Self.wholeSeconds) && renewed < latest
+  }
+
   /// The length of a timestamp without fractional seconds and time zone.
   private static let wholeSeconds = "2026-01-31T12:00:00".count
 }

@@ -24,8 +24,8 @@ struct RestartedWorkload: Sendable {
   private let readyBefore: Int?
   /// Whether its rollout may stop a pod before the replacement is ready.
   let losesPods: Bool
-  private let usesHostNetwork: Bool
-  private let installsNetwork: Bool
+  let usesHostNetwork: Bool
+  let installsNetwork: Bool
 
   subscript<Value>(dynamicMember part: KeyPath<Workload, Value>) -> Value {
     workload[keyPath: part]
@@ -69,29 +69,6 @@ struct RestartedWorkload: Sendable {
         ?? min(max(limits[key]?.integer ?? 0, 0), 1) * 100
     }
     return hundredths("maxUnavailable") >= 100 || hundredths("maxSurge") == 0
-  }
-
-  /// Returns the workloads that restart together, round by round: at most one of each namespace.
-  ///
-  /// The pod network comes first, with its operators before its agents, and then `kube-system`.
-  static func rounds(of all: [Self]) -> [[Self]] {
-    let networks: Set<String> = Set(all.filter(\.installsNetwork).map(\.namespace))
-    func tier(_ workload: Self) -> Int {
-      if workload.installsNetwork { return 1 }
-      if workload.usesHostNetwork, networks.contains(workload.namespace) { return 0 }
-      return workload.namespace == "kube-system" ? 2 : 3
-    }
-    return Dictionary(grouping: all, by: tier).sorted { $0.key < $1.key }.flatMap { _, members in
-      var rounds: [[Self]] = []
-      var taken: [String: Int] = [:]
-      for workload in members.sorted(by: { $0.path < $1.path }) {
-        let turn: Int = taken[workload.namespace, default: 0]
-        if turn == rounds.count { rounds.append([]) }
-        rounds[turn].append(workload)
-        taken[workload.namespace] = turn + 1
-      }
-      return rounds
-    }
   }
 
   /// Returns nil unless this DaemonSet controls the pod, and its node is not one of `absentNodes`.

@@ -8,7 +8,7 @@ import Spec
 import Transport
 import Values
 
-/// Replaces all pods that have a controller, one workload at a time in each namespace.
+/// Replaces all pods that have a controller, in the order of a `RestartQueue`.
 ///
 /// Processes in pods read the cluster's CA and their tokens at startup. A repeated run restarts
 /// nothing twice, and first waits for the workloads that the last run restarted.
@@ -18,6 +18,13 @@ package struct WorkloadRestart: Sendable {
     case newCA = "trust the new CA"
     case newTokens = "have new tokens"
     case newCAAndTokens = "have the new CA and new tokens"
+
+    /// How long clients of the API may pause before this restart.
+    ///
+    /// For a new token key, API servers restart twice and kube-proxy does not, so it may back off twice.
+    package var longestPause: Duration {
+      ClientReconnectDetector.backoff * (self == .newCA ? 1 : 2)
+    }
 
     fileprivate func credentials(in pki: PKIBundle) -> String {
       switch self {
@@ -41,8 +48,6 @@ package struct WorkloadRestart: Sendable {
   /// Whether the restart is a repair, so that workloads may be unhealthy until they have restarted.
   var isRepair: Bool = false
   var rolloutChecks: RolloutChecks?
-  /// How long ago an API server last started.
-  var serverAge: Duration?
 
   /// `timeout` is how long the rollouts may make no progress.
   init(
@@ -57,23 +62,20 @@ package struct WorkloadRestart: Sendable {
     self.events = events
   }
 
-  /// Creates a restart that first waits for `upgrade.between` and for API clients to reconnect.
+  /// Creates a restart that waits for `upgrade.between` before each workload.
   ///
-  /// With `isRepair`, both waits are skipped, because they may succeed only after the restart.
+  /// With `isRepair`, it does not, because those checks may pass only after the restart.
   package init(
     _ clients: ClusterClients,
     _ stateReader: StateReader,
     so purpose: Purpose,
     timeout: Duration,
     isRepair: Bool
-  ) async throws {
+  ) {
     self.init(clients, so: purpose, timeout: timeout, events: stateReader.events)
     tolerated = stateReader.tolerated
     self.isRepair = isRepair
-    guard !isRepair else { return }
-    rolloutChecks = RolloutChecks(clients, stateReader)
-    let servers: [String] = clients.cluster.hosts(with: .controlPlane).map(\.name)
-    serverAge = try await stateReader.fleet.apiStarts(on: servers).values.map(\.age).min()
+    if !isRepair { rolloutChecks = RolloutChecks(clients, stateReader) }
   }
 
   /// Workloads that cannot restart only cause a warning, as long as none of their pods are running.
@@ -82,7 +84,6 @@ package struct WorkloadRestart: Sendable {
   ///   CA or key is removed.
   package func run() async throws {
     await events(.phase("restart all workloads"))
-    try await awaitClients()
     var old: OldPods = OldPods(
       clients: clients,
       purpose: purpose,
@@ -132,13 +133,7 @@ package struct WorkloadRestart: Sendable {
     let idle: [RestartedWorkload] = due.filter(isIdle)
     var unawaited: [RestartedWorkload] = earlier.filter(isIdle)
     left += try await restart(idle, mark, excused, into: &unawaited)
-    for round in RestartedWorkload.rounds(of: due.filter { !isIdle($0) }) {
-      try await rolloutChecks?.wait(beforeWorkloads: round.map(\.name))
-      try await awaitBudgets(of: round.filter { !isRepair || $0.missing == nil })
-      var restarted: [RestartedWorkload] = []
-      left += try await restart(round, mark, excused, into: &restarted)
-      left += try await awaitRollouts(of: restarted, mark, excused)
-    }
+    left += try await restartInTurn(due.filter { !isIdle($0) }, mark, excused)
     left += try await awaitRollouts(
       of: unawaited,
       mark,
@@ -164,17 +159,25 @@ package struct WorkloadRestart: Sendable {
     }
   }
 
-  /// Waits until kube-proxy has had time to reconnect to the restarted API servers.
-  ///
-  /// Until then, it would keep sending Service traffic to the replaced pods.
-  private func awaitClients() async throws {
-    guard let serverAge else { return }
-    // For a new token key, API servers restart twice and kube-proxy does not, so kube-proxy may
-    // back off twice.
-    let pauses: Duration = ClientReconnectDetector.backoff * (purpose == .newCA ? 1 : 2)
-    let rest: Duration = min(pauses, timeout) - serverAge
-    let poll: Poll = Poll(until: Step.Condition.nodesFollow.rawValue, timeout: rest, events)
-    _ = try await poll.again("up to \(pauses.components.seconds) s", after: rest)
+  /// Restarts each workload as soon as the queue allows; returns those that did not restart.
+  private func restartInTurn(_ due: [RestartedWorkload], _ mark: String, _ excused: Set<String>)
+    async throws -> [String]
+  {
+    var queue = RestartQueue(due, between: clients.cluster.upgrade.between)
+    var rollouts = Rollouts()
+    var held: [RestartedWorkload] = []
+    var left: [String] = []
+    while !queue.isEmpty || !held.isEmpty || !rollouts.open.isEmpty {
+      held += queue.take(besides: rollouts.open + held)
+      if !held.isEmpty {
+        try await rolloutChecks?.wait(beforeWorkloads: held.map(\.name))
+        let next: [RestartedWorkload] = try await allowed(among: held, waits: rollouts.open.isEmpty)
+        held.removeAll { workload in next.contains { $0.path == workload.path } }
+        left += try await restart(next, mark, excused, into: &rollouts.open)
+      }
+      left += try await awaitAny(of: &rollouts, mark, excused, within: timeout)
+    }
+    return left
   }
 
   /// Returns the workloads whose restart the API refuses, with the reason.
@@ -223,28 +226,32 @@ package struct WorkloadRestart: Sendable {
     }
   }
 
-  /// Waits until disruption budgets allow an eviction for each workload whose rollout stops pods
-  /// before replacing them.
-  private func awaitBudgets(of round: [RestartedWorkload]) async throws {
-    let limit: Duration = .seconds(clients.cluster.upgrade.drainTimeout)
+  /// Returns the workloads that no disruption budget holds back; with `waits`, at least one.
+  ///
+  /// A budget counts for a workload whose rollout stops pods before replacing them.
+  private func allowed(among held: [RestartedWorkload], waits: Bool) async throws
+    -> [RestartedWorkload]
+  {
     let loop = WorkloadWait(
-      timeout: limit,
-      tolerated: tolerated,
+      timeout: .seconds(clients.cluster.upgrade.drainTimeout),
       events: events,
       followsOption: false,
       leastPause: .seconds(2)
     )
     let remedy: Remedy = "start more pods or change their disruption budget, then \(.runAgain)"
-    for workload in round where workload.losesPods {
-      try await loop.until(
-        "the disruption budget of \(workload.title) allows its restart",
-        remedy: remedy
-      ) {
-        try await refusal(toStop: workload).map {
-          [PendingCondition(name: workload.name, text: $0)]
-        } ?? []
+    let titles: String = Self.list(held.prefix(3).map(\.title), by: ", ")
+    var free: [RestartedWorkload] = []
+    try await loop.until("the disruption budget of \(titles) allows its restart", remedy: remedy) {
+      let refusals: [String?] = try await held.concurrentMap(limit: KubernetesAPI.requestLimit) {
+        let isExempt: Bool =
+          !$0.losesPods || tolerated.contains($0.name) || isRepair && $0.missing != nil
+        return isExempt ? nil : try await refusal(toStop: $0)
       }
+      free = zip(held, refusals).filter { $1 == nil }.map(\.0)
+      guard waits, free.isEmpty else { return [] }
+      return zip(held, refusals).map { PendingCondition(name: $0.name, text: $1 ?? "") }
     }
+    return free
   }
 
   private func refusal(toStop workload: RestartedWorkload) async throws -> String? {
@@ -257,33 +264,59 @@ package struct WorkloadRestart: Sendable {
     }
   }
 
-  /// Waits for the rollouts, and returns the incomplete ones that only deserve a warning.
-  ///
-  /// These are the tolerated workloads, and the `excused` ones that have lost no ready pod. Any
-  /// other incomplete rollout is an error.
+  /// The rollouts that are under way.
+  private struct Rollouts {
+    var open: [RestartedWorkload] = []
+    var stalled: [String: StalledDaemonSet] = [:]
+  }
+
   private func awaitRollouts(
     of restarted: [RestartedWorkload],
     _ mark: String,
     _ excused: Set<String>,
     within limit: Duration? = nil
   ) async throws -> [String] {
+    var rollouts = Rollouts(open: restarted)
+    var left: [String] = []
+    while !rollouts.open.isEmpty {
+      left += try await awaitAny(of: &rollouts, mark, excused, within: limit ?? timeout)
+    }
+    return left
+  }
+
+  /// Waits until a rollout is complete, and removes it.
+  ///
+  /// If none makes progress, it gives up those that only deserve a warning, and returns them. These
+  /// are the tolerated workloads, and the `excused` ones that have lost no ready pod. Any other
+  /// incomplete rollout is an error.
+  private func awaitAny(
+    of rollouts: inout Rollouts,
+    _ mark: String,
+    _ excused: Set<String>,
+    within limit: Duration
+  ) async throws -> [String] {
+    let restarted: [RestartedWorkload] = rollouts.open
     let before: [String: RestartedWorkload] = Dictionary(restarted.map { ($0.path, $0) }) { $1 }
-    var stalled: [String: StalledDaemonSet] = [:]
     var waiting: [RestartedWorkload] = []
     // Wait for tolerated workloads too, because their old pods lose API access after this step.
-    let loop = WorkloadWait(timeout: limit ?? timeout, events: events, leastPause: .seconds(1))
+    let loop = WorkloadWait(timeout: limit, events: events, leastPause: .milliseconds(500))
     let stall: WorkloadWait.Stall? = try await loop.stall(until: "the workloads have restarted") {
       let found: [RestartedWorkload] = try await read(again: restarted)
       waiting = []
       for workload in found where workload.missing != nil {
-        if try await !advance(workload, &stalled[workload.path, default: StalledDaemonSet()]) {
+        if try await !advance(
+          workload,
+          &rollouts.stalled[workload.path, default: StalledDaemonSet()]
+        ) {
           waiting.append(workload)
         }
       }
       // Crash loops make this count fluctuate, so the loop treats only a new maximum as progress.
-      let progress: Int = found.reduce(found.count - waiting.count) { $0 + $1.updated }
-      return WorkloadWait.PollResult(lags: waiting.map(\.lag), progress: progress)
+      let progress: Int = found.reduce(0) { $0 + $1.updated }
+      let lags: [PendingCondition] = waiting.count < restarted.count ? [] : waiting.map(\.lag)
+      return WorkloadWait.PollResult(lags: lags, progress: progress)
     }
+    rollouts.open = stall == nil ? waiting.compactMap { before[$0.path] } : []
     guard let stall else { return [] }
     let stuck: [PendingCondition] = waiting.filter {
       !tolerated.contains($0.name)

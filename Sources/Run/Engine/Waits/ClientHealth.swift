@@ -35,28 +35,32 @@ actor ReconnectedServers {
 ///
 /// A drain is unsafe before then: kube-proxy would send traffic to evicted pods, and kubelets would
 /// not terminate them.
-struct ClientHealth {
-  let health: StageHealth
+package struct ClientHealth: Sendable {
+  let healthCheck: HealthCheck
+  let fleet: Fleet
   let followed: ReconnectedServers
 
   private static let backoff = ClientReconnectDetector.backoff
 
-  private var healthCheck: HealthCheck { health.healthCheck }
-
   private var gauge: String {
-    Catalog.standard.fact(.watchGauge, at: health.observedState.cluster.kubernetes.version.minor)
+    Catalog.standard.fact(.watchGauge, at: healthCheck.clients.cluster.kubernetes.version.minor)
   }
 
   /// Returns the baseline that holds once `step` has begun.
-  func baseline(_ previous: WatchBaseline, before step: Step) async throws -> WatchBaseline {
-    let servers = health.observedState.apiServers
-    let phase = WatchBaseline.phase(before: step, servers: servers)
+  func baseline(_ previous: WatchBaseline, before step: Step, in state: ObservedState) async throws
+    -> WatchBaseline
+  {
+    let phase = WatchBaseline.phase(before: step, servers: state.apiServers)
     if phase == .discard { return .unknown }
     guard phase == .count, previous == .uncounted else { return previous }
-    // Do not count if a server is skipped or has just restarted. The count would miss the skipped
-    // server's clients, and clients that are still backing off.
-    guard health.observedState.outage.isEmpty, !gauge.isEmpty else { return .unknown }
-    let found = try await health.fleet.apiStarts(on: servers)
+    // A count would miss the clients of a skipped server.
+    return state.outage.isEmpty ? try await count(on: state.apiServers) : .unknown
+  }
+
+  /// Counts the watches, unless a server has just restarted, so that clients may be backing off.
+  private func count(on servers: [String]) async throws -> WatchBaseline {
+    guard !gauge.isEmpty else { return .unknown }
+    let found = try await fleet.starts(of: APIServer.name, on: servers)
     let pause: Duration = await followed.remainingPause(after: found)
     guard found.count == servers.count, pause == .zero else { return .unknown }
     return try await WatchBaseline.settled { try await watches(of: servers) }
@@ -64,7 +68,7 @@ struct ClientHealth {
 
   /// Waits for `ClientReconnectDetector`, or until the backoff of every client has ended.
   func awaitClients(of hosts: [String], baseline: WatchBaseline) async throws {
-    let found = try await health.fleet.apiStarts(on: hosts)
+    let found = try await fleet.starts(of: APIServer.name, on: hosts)
     let what = Step.Condition.nodesFollow.rawValue
     guard case .counted(let previous) = baseline else {
       let pause: Duration = await followed.remainingPause(after: found, limit: healthCheck.timeout)
@@ -83,7 +87,7 @@ struct ClientHealth {
       // Once the watches are back, allow extra time for the lease renewals, which come every 2 s.
       let grace: Duration = counted == previous ? .seconds(10) : .zero
       guard poll.elapsed < max(rest(of: evidence.limit), .zero) + grace,
-        try await poll.again(reason, after: .seconds(2))
+        try await poll.again(reason, after: .seconds(1))
       else {
         await healthCheck.events(
           .note("  clients of the API have had time to connect again (\(reason))")
@@ -111,7 +115,7 @@ struct ClientHealth {
       try await healthCheck.clients.withAnyAPI { api -> [String: String] in
         var times: [String: String] = [:]
         for name in ClientReconnectDetector.leaders {
-          times[name] = try await api.leaderRenewal(of: name)
+          times[name] = try await LeaderLease(of: name, api)?.renewed
         }
         return times
       }
@@ -120,11 +124,39 @@ struct ClientHealth {
   }
 }
 
+/// The same wait for rotations, which restart API servers in several plans before pods move.
+extension ClientHealth {
+  package init(_ clients: ClusterClients, _ stateReader: StateReader, timeout: Duration) {
+    self.init(
+      healthCheck: HealthCheck(clients: clients, timeout: timeout, events: stateReader.events),
+      fleet: stateReader.fleet,
+      followed: stateReader.followed
+    )
+  }
+
+  private var servers: [HostSpec] { healthCheck.clients.cluster.hosts(with: .controlPlane) }
+
+  /// Counts the watches, unless an API server outside the spec may have some of the clients.
+  package func countAll() async throws -> WatchBaseline {
+    let running: [IPAddress]? = try await unlessDown {
+      try await healthCheck.clients.withAnyAPI { try await $0.serverAddresses() }
+    }
+    guard let running, Set(servers.flatMap(\.nodeIPs.all)).isSuperset(of: running) else {
+      return .unknown
+    }
+    return try await count(on: servers.map(\.name))
+  }
+
+  package func awaitAll(since baseline: WatchBaseline) async throws {
+    try await awaitClients(of: servers.map(\.name), baseline: baseline)
+  }
+}
+
 extension Fleet {
-  /// Returns when the API servers started, for the hosts that report it.
-  func apiStarts(on hosts: [String]) async throws -> [String: ServiceStart] {
+  /// Returns when a service started, for the hosts that report it.
+  func starts(of service: String, on hosts: [String]) async throws -> [String: ServiceStart] {
     let answers = try await each(of: hosts) {
-      try await $0.access.start(of: APIServer.name)
+      try await $0.access.start(of: service)
     }
     var found: [String: ServiceStart] = [:]
     for host in hosts {

@@ -1,11 +1,11 @@
 // SPDX-License-Identifier: Apache-2.0
 
-import ClusterAPI
+package import ClusterAPI
 import Components
 import Planner
 
 /// The number of open API watches before the API servers restart.
-enum WatchBaseline: Sendable, Equatable {
+package enum WatchBaseline: Sendable, Equatable {
   case uncounted
   case counted(OpenWatches)
   case unknown

@@ -3,6 +3,7 @@
 import Catalog
 import ClusterAPI
 import Components
+import Facts
 import PKI
 import Planner
 import Spec
@@ -10,7 +11,7 @@ import Transport
 import Values
 
 /// Waits for API servers that have changed.
-struct ServerHealth {
+struct ServerHealth: Sendable {
   let health: StageHealth
 
   private var healthCheck: HealthCheck { health.healthCheck }
@@ -45,26 +46,47 @@ struct ServerHealth {
 
   /// Waits until a controller manager renews the leader's lease.
   ///
-  /// A restarted controller manager first waits for the previous lease to expire. If the next
-  /// restart came sooner, no controller would run during a whole rotation.
+  /// If the next restart came sooner, no controller would run during a whole rotation.
   ///
   /// The run continues after the time limit, because the spec can lengthen or disable the lease.
   func awaitControllers() async throws {
     func renewal() async throws -> String? {
       try await unlessDown {
         try await healthCheck.clients.withAnyAPI {
-          try await $0.leaderRenewal(of: KubernetesComponent.controllerManager.rawValue)
+          try await LeaderLease(of: KubernetesComponent.controllerManager.rawValue, $0)?.renewed
         }
       } ?? nil
     }
     guard let first = try await renewal() else { return }
+    _ = try await ClientReconnectDetector.leaders.concurrentMap(limit: 2) { name in
+      try await unlessDown { try await releaseIfAbandoned(leaseOf: name) }
+    }
     let poll = Poll(
       until: Step.Condition.controllersRun.rawValue,
       timeout: min(healthCheck.timeout, .seconds(30)),
       healthCheck.events
     )
-    while try await poll.again("the previous leader's lease has not expired") {
+    while try await poll.again("no controller manager has taken over", after: .milliseconds(250)) {
       if let next = try await renewal(), next != first { return }
+    }
+  }
+
+  /// Releases a lease whose holder has been restarted, which the others would wait 15 s for.
+  private func releaseIfAbandoned(leaseOf name: String) async throws {
+    let observed: ObservedState = health.observedState
+    guard Catalog.standard.has(.leadersUseLeases, at: observed.cluster.kubernetes.version.minor)
+    else { return }
+    try await healthCheck.clients.withAnyAPI { api in
+      guard let lease = try await LeaderLease(of: name, api) else { return }
+      // Several hosts may have the same name, such as `localhost`.
+      let hosts: [String] = observed.apiServers.filter {
+        observed.facts[$0]?.hostname == lease.hostname
+      }
+      let starts: [String: ServiceStart] = try await health.fleet.starts(of: name, on: hosts)
+      let outliving: Int = starts.values.count {
+        $0.outlives(leaseAcquired: lease.acquired, renewed: lease.renewed)
+      }
+      if outliving > 0, outliving == hosts.count { try await lease.release(api) }
     }
   }
 

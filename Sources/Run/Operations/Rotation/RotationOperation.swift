@@ -113,6 +113,9 @@ package struct RotationOperation: Sendable {
     let regressions: [Failure]? = try await session.carryOut(procedure, timeout: timeout) { plan in
       guard try await agrees(plan) else { return false }
       if !allowsLosses { try plan.requireNoLosses() }
+      if plan.restartsWorkloads, plan.pending != nil {
+        steps.watches = try await steps.countWatches()
+      }
       return true
     }
     guard let regressions else { return nil }

@@ -19,6 +19,8 @@ struct RotationSteps: Sendable {
   var absent: Set<String> = []
   /// The hosts outside the spec whose nodes do not block the rotation.
   var revoked: [String] = []
+  /// The clients of the API before the rotation has restarted anything.
+  var watches: WatchBaseline = .unknown
 
   var store: any CredentialStore { session.stateReader.store }
 
@@ -202,6 +204,10 @@ struct RotationSteps: Sendable {
     try await SharedState(session).push()
   }
 
+  func countWatches() async throws -> WatchBaseline {
+    try await ClientHealth(clients(), session.stateReader, timeout: timeout).countAll()
+  }
+
   /// Restarts all pods, because they keep using the CA and tokens that they read at startup.
   /// - Throws: the errors of `WorkloadRestart`.
   func restartWorkloads(
@@ -228,7 +234,13 @@ struct RotationSteps: Sendable {
     without skipped: Set<String>
   ) async throws {
     let clients = try await clients()
-    var restart = try await WorkloadRestart(
+    // Until kube-proxy and ingress controllers have reconnected, they would keep sending requests to
+    // the replaced pods. During a repair, they may reconnect only after the restart.
+    if !isRepair {
+      let limit: Duration = min(timeout, purpose.longestPause)
+      try await ClientHealth(clients, session.stateReader, timeout: limit).awaitAll(since: watches)
+    }
+    var restart = WorkloadRestart(
       clients,
       session.stateReader,
       so: purpose,
