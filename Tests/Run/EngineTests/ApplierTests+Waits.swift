@@ -69,7 +69,7 @@ extension ApplierTests {
   /// Each character is an answer: the time of the lease's renewal, no lease (`-`) or an error (`?`).
   @Test(
     "a run waits for a leading controller manager, for 30 s at most",
-    arguments: [("ab", 2), ("aaab", 4), ("a?ab", 4), ("-", 1), ("a", 31)]
+    arguments: [("ab", 3), ("aaab", 4), ("a?ab", 4), ("-", 1), ("a", 122)]
   )
   func leadingControllers(answers: String, requests: Int) async throws {
     try await with { state in
