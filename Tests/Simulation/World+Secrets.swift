@@ -79,7 +79,9 @@ extension World {
     let start = text("key") ?? ""
     let range = start..<(text("range_end") ?? start + "\0")
     let items = etcds[cluster].secrets.sorted(by: <).compactMap { name, key -> JSONValue? in
-      let path = "/registry/secrets/default/\(name)"
+      let stored = etcds[cluster].objects.keys.first { $0.hasSuffix("/secrets/\(name)") }
+      let path =
+        "/registry/secrets/\(stored.flatMap { APIRequest.of($0)?.namespace } ?? "default")/\(name)"
       guard range.contains(path) else { return nil }
       // An accent on the colon, as random bytes may be.
       let value = Data("k8s:enc:secretbox:v1:\(key):\u{301}".utf8).base64EncodedString()
