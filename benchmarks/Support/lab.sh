@@ -34,6 +34,9 @@ start_hosts() {
     "$kubewright" lab up -f "$topology" --yes
 }
 
+# A cluster in use is older than two minutes. Before that, its API servers have no steady number of watches to compare with.
+let_age() { preparing "letting the cluster run for two minutes" sleep 120; }
+
 # unchanged COMMAND...: a run of `up` that finds nothing to do.
 unchanged() {
   "$@" | tee "$work/result"
