@@ -340,7 +340,11 @@ unit() {
     # After an interruption, the script must not hold the host's lock for all of a long --timeout.
     if [ "$left" -lt $(((allowed - $3) * 5)) ] && [ $((left % 25)) -eq 0 ] && ! is_connected; then left=0; fi
     if [ "$left" -le 0 ]; then
-      unit_failed "$1" "is not active $allowed s after $2 (--timeout $((allowed * 2)) waits longer)"
+      # systemd runs the jobs that this one comes after.
+      others=$(systemctl list-jobs --no-legend 2>/dev/null | awk -v own="$1" '
+        $2 == own { waits = $4 == "waiting" } $2 != own && $4 == "running" { all = all " " $2 }
+        END { if (waits && all) print ", because it waits for" all }')
+      unit_failed "$1" "is not active $allowed s after $2$others (--timeout $((allowed * 2)) waits longer)"
       return 1
     fi
     sleep 0.2 2>/dev/null || { sleep 1; left=$((left - 4)); }
