@@ -95,7 +95,7 @@ package struct ObjectComparison: Sendable {
     tooNew: Set<String>,
     _ orphans: Orphans
   ) {
-    defer { add(outcomes, in: scope.compared.map(\.stage), tooNew: tooNew) }
+    defer { add(outcomes, in: scope.compared.map(\.stage), tooNew: tooNew, at: scope.minor) }
     guard case .now(_, let charts) = scope.pruning, let handover = scope.handover else { return }
     unreadable = orphans.unreadable
     sharedClaims = orphans.sharedClaims
@@ -170,11 +170,18 @@ package struct ObjectComparison: Sendable {
   private mutating func add(
     _ outcomes: [ObjectDryRun.Outcome],
     in stages: [Stage],
-    tooNew: Set<String>
+    tooNew: Set<String>,
+    at minor: Minor?
   ) {
     prerequisites = Prerequisites(outcomes)
     for (stage, outcome) in zip(stages, outcomes) {
       if pending[stage] == nil { pending[stage] = [] }
+      // For a while after an upgrade, the API that it has removed looks like one that is down.
+      if let object = outcome.unserved, let removal = object.removal(at: minor) {
+        rejected.append((object, stage, removal))
+        lacksKinds = false
+        continue
+      }
       switch outcome {
       case .unchanged: break
       case .pending(let found): pending[stage]?.append(found)

@@ -17,6 +17,14 @@ package struct ObjectDryRun: Sendable {
     case unknownKind(APIObject)
     /// The server of its aggregated API is down.
     case unavailable(APIObject, Failure)
+
+    /// The object, if the API does not serve its kind now.
+    var unserved: APIObject? {
+      switch self {
+      case .unknownKind(let object), .unavailable(let object, _): object
+      case .unchanged, .pending, .refused: nil
+      }
+    }
   }
 
   package struct Request: Sendable {
@@ -160,6 +168,12 @@ package struct ObjectDryRun: Sendable {
       return refused(run == nil || other.mayPass ? refusal : other)
     }
     if run == .unrecorded || run == .otherContent { return .pending(replacement()) }
+    // These have no data, and the cluster needs them as Kubewright renders them.
+    if !object.isFromUser, ["Service", "RoleBinding", "ClusterRoleBinding"].contains(object.kind) {
+      return .pending(
+        replacement("replace it, because \(refusal.field ?? "a field") cannot change")
+      )
+    }
     return refused(refusal, remedy: remedy(changing: refusal.field ?? ""))
   }
 
@@ -177,6 +191,9 @@ package struct ObjectDryRun: Sendable {
       let size = present.map(ClaimView.init)?.size
     {
       return "a claim cannot shrink: request its current size, \(TerminalText.escape(size))"
+    }
+    guard object.isFromUser else {
+      return "run `kubectl delete \(object.title)`, and then `kubewright up`"
     }
     let loss: String =
       object.groupKind.holdsOthersData ? ", which deletes all that it contains," : ""
@@ -200,9 +217,11 @@ package struct ObjectDryRun: Sendable {
     return .refused(refusal, failure, pending: later)
   }
 
-  private func replacement() -> ObjectComparison.Pending {
+  private func replacement(_ summary: String = "replace it, so that it runs again")
+    -> ObjectComparison.Pending
+  {
     let isActive = WorkloadView(present ?? .null).count("active") > 0
-    var replacement = pending("replace it, so that it runs again")
+    var replacement = pending(TerminalText.escape(summary))
     replacement.change.note = isActive ? "its running pods are deleted" : nil
     replacement.change.runsOrReplaces = true
     replacement.step = .replace

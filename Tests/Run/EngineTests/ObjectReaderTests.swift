@@ -122,7 +122,7 @@ import Values
       cluster: cluster,
       manifests: [("settings", "ConfigMap"), ("new", "Later")].map {
         APIObject(object($0.0, $0.1, "by the spec"), reason: "")
-      },
+      } + [APIObject(["apiVersion": "apps/v1beta2", "kind": "Deployment"], reason: "")],
       podSubnets: [:],
       clients: ClusterClients(
         cluster: cluster,
@@ -151,7 +151,8 @@ import Values
         }
       )
     )
-    let changes = try await reader.laterChanges(from: KubernetesVersion(1, 21, 14))
+    let (changes, warnings) = try await reader.laterChanges(from: KubernetesVersion(1, 21, 14))
+    #expect(warnings.map { $0.hasSuffix("convert it to apps/v1") } == [true])
     let replaced = changes.filter { $0.action == .update }
     #expect(replaced.count == 1 && replaced.first?.name.contains("settings") == true)
     #expect(replaced.first?.diff?.contains("by kubectl") == true)

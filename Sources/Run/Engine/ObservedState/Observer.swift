@@ -145,8 +145,9 @@ package struct Observer: Sendable {
       try PreflightCheck.check(.laterUpgrade, of: next, for: intent)
       var changed: [ObjectChange] = []
       if next.route.isEmpty {
-        changed = try await api.reader(next, manifests, charts, clients)
+        (changed, warnings) = try await api.reader(next, manifests, charts, clients)
           .laterChanges(from: observedState.release ?? observedState.cluster.kubernetes.version)
+        observedState = observedState.adding(warnings: warnings)
       }
       observedState = observedState.followed(by: next, objects: changed)
     }

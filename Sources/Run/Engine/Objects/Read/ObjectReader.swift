@@ -121,17 +121,26 @@ package struct ObjectReader: Sendable {
 
   /// Previews the add-on and manifest changes after an upgrade, while the API still runs `release`.
   ///
-  /// The older API server may lack some of their kinds and fields. The result is empty if it does
-  /// not answer.
-  func laterChanges(from release: KubernetesVersion) async throws -> [ObjectChange] {
+  /// The older API server may lack some of their kinds and fields; there are no changes if it does not
+  /// answer. The warnings name the objects whose API versions the upgrade removes.
+  func laterChanges(from release: KubernetesVersion) async throws -> (
+    changes: [ObjectChange], warnings: [String]
+  ) {
+    var objects: [APIObject] = manifests ?? []
+    var changes: [ObjectChange] = []
     do {
-      return try await clients.withAnyAPI { api in
-        let desired = try await desired(render(api), api, at: release.minor)
+      try await clients.withAnyAPI { api in
+        let releases: [Release] = try await render(api)
+        objects = (manifests ?? []) + releases.flatMap(\.everything)
+        let desired = try await desired(releases, api, at: release.minor)
         let reader = ComparisonReader(api: api)
         let found = try await reader.comparison(of: desired)
-        return try await reader.lines(of: desired, found, ready: charts.count)
+        changes = try await reader.lines(of: desired, found, ready: charts.count)
       }
-    } catch let failure as Failure where failure.kind != .preflight { return [] }
+    } catch let failure as Failure where failure.kind != .preflight {}
+    return (
+      changes, objects.compactMap { $0.removal(at: cluster.kubernetes.version.minor)?.description }
+    )
   }
 
   /// Returns the warnings about the objects that `changes` has compared.
