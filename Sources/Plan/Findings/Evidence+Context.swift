@@ -38,7 +38,8 @@ extension Evidence {
         .compactMap(\.host)
     )
     var rebuilt: Set<String> = machines
-    return addingBlocks(to: findings).compactMap { found -> Finding? in
+    let traced: [Finding] = joiningVictims(tracing(findings, besides: machines))
+    return addingBlocks(to: traced).compactMap { found -> Finding? in
       var finding: Finding = checkingRemedies(of: found)
       guard finding.severity == .broken else {
         return finding.rule == HostDrift.name && described.contains(finding.host ?? "")
@@ -63,7 +64,11 @@ extension Evidence {
       if let host = finding.host.flatMap({ byName[$0] }), isRebuilt(finding, on: host) {
         if rebuilt.insert(host.name).inserted { finding.remedies += Remedies.rebuild(host.spec) }
       }
-      if finding.remedies.allSatisfy({ $0 == finding.repair }) {
+      if finding.hasDifferences {
+        let up: String = finding.repair ?? Remedies.up
+        finding.remedies = [up] + finding.remedies.filter { $0 != up }
+      }
+      if finding.remedies.allSatisfy({ $0 == finding.repair ?? Remedies.up }) {
         finding.remedies.append(Remedies.bundle)
       }
       return finding

@@ -78,10 +78,6 @@ extension Evidence {
     return finding
   }
 
-  /// The rules for work that `up` has not reached yet.
-  private static let undone: Set<String> = [
-    ServiceMissing.name, AddonMissing.name, EtcdMembers.name, HostDrift.name,
-  ]
   /// The rules for services and members that a restore has not started yet.
   private static let unstarted: Set<String> = [
     ServiceDown.name, ServerDown.name, EtcdDown.name, EtcdDataMissing.name,
@@ -97,9 +93,10 @@ extension Evidence {
     let host: String = fault.host ?? ""
     let isDrained: Bool =
       fault.rule == NodeCordoned.name && hosts.first { $0.name == host }?.node?.cordon == .byRun
+    let isUndone: Bool = fault.isUnfinishedWork || fault.rule == EtcdMembers.name
     switch operation {
     case .up, .recovery, .revocation, .rotation, .restore(_, .started):
-      return isDrained || Self.undone.contains(fault.rule)
+      return isDrained || isUndone
     case .takeover, .patch, .haltedPatch: return false
     case .stop(let held, _): return isDrained && host == held
     case .reboot(_, let pending, let booting):
@@ -108,7 +105,7 @@ extension Evidence {
       return isDrained && pending.contains(host) || activity.isRunning && booting.contains(host)
     case .restore(_, .dataIsBack):
       // A finding with a log is not hidden: its service has tried to start, and failed.
-      return Self.undone.contains(fault.rule)
+      return isUndone
         || Self.unstarted.contains(fault.rule) && fault.log == nil
     case .restore(_, .stopped):
       return !Self.blockers.contains(fault.rule)

@@ -7,7 +7,7 @@ package import Values
 extension Evidence {
   private static let trafficRules: Set<String> = [
     NodeCannotReachAPI.name, KubeletUnreachable.name, TrafficFails.name, RouteDiverted.name,
-    RulesMissing.name, ProxyUnsynced.name, EtcdIsolated.name, APIUnreachable.name,
+    ProxyUnsynced.name, EtcdIsolated.name, APIUnreachable.name,
     LeaderMissing.name, ControllerIdle.name, AddonDown.name, NodeNotReady.name, ChecksFail.name,
   ]
 
@@ -15,7 +15,8 @@ extension Evidence {
     // A finding without a log means that the service is simply stopped, not waiting for a peer.
     let waitsForPeer: Bool =
       [ServerDown.name, EtcdDown.name].contains(finding.rule) && finding.log != nil
-    return finding.severity == .broken && (waitsForPeer || Self.trafficRules.contains(finding.rule))
+    return finding.severity == .broken && !finding.hasDifferences
+      && (waitsForPeer || finding.isAboutTraffic || Self.trafficRules.contains(finding.rule))
   }
 
   /// The peer hosts of the failing connections.

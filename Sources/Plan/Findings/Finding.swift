@@ -36,6 +36,15 @@ package struct Finding: Sendable, Equatable, Encodable, CustomStringConvertible 
   let premises: [String: RemedyPrecondition]
   /// Whether the finding hides its consequences although it is only advice.
   var isPassing: Bool = false
+  /// Whether its cause is gone, and only the consequences last.
+  var hasEnded: Bool = false
+  /// Whether lost packets would explain it, although its rule has other findings too.
+  var isAboutTraffic: Bool = false
+  /// Whether the plan of `up` changes something on the path of the broken part.
+  var hasDifferences: Bool = false
+
+  /// Whether a run that has stopped halfway would leave this behind.
+  var isUnfinishedWork: Bool { premises.values.contains(.upInstalls) || rule == HostDrift.name }
 
   private enum CodingKeys: CodingKey { case rule, severity, host, what, evidence, remedies }
 
@@ -105,8 +114,7 @@ extension [Finding] {
   /// A run that stops halfway leaves unfinished work, which is not a cause. Advice counts only if
   /// nothing is broken.
   package func explaining(_ error: String) -> Self {
-    let undone = [ServiceMissing.name, AddonMissing.name, StateMissing.name, HostDrift.name]
-    let causes = filter { !undone.contains($0.rule) }
+    let causes = filter { !$0.isUnfinishedWork && $0.rule != StateMissing.name }
     let isBroken: Bool = causes.filter { $0.rule != ChecksFail.name }.isBroken
     let severities: [Finding.Severity] = isBroken ? [.broken] : [.broken, .advice]
     return causes.filter { severities.contains($0.severity) }.compactMap { finding in

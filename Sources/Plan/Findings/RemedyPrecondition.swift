@@ -13,29 +13,6 @@ enum RemedyPrecondition: Sendable {
   case machineRuns
 }
 
-/// The changes that `up` would make.
-package struct PlannedChanges: Sendable {
-  let hosts: Set<String>
-  /// The hosts that the plan leaves out.
-  let skipped: Set<String>
-  let hasObjects: Bool
-
-  package init(hosts: [String], skipped: [String], hasObjects: Bool) {
-    self.hosts = Set(hosts)
-    self.skipped = Set(skipped)
-    self.hasObjects = hasObjects
-  }
-
-  func reach(_ part: Subsystem) -> Bool {
-    guard let host = part.host else { return hasObjects || !hosts.isEmpty }
-    switch part {
-    // Nodes also depend on objects such as role bindings and Services.
-    case .node, .pods, .link: return hosts.contains(host) || hasObjects && !skipped.contains(host)
-    default: return hosts.contains(host)
-    }
-  }
-}
-
 extension Evidence {
   private enum Verdict {
     case plausible
@@ -43,11 +20,12 @@ extension Evidence {
     case refuted(why: String?)
   }
 
-  /// Whether a broken finding recommends `up`, so that the plan is needed to check that advice.
-  package var recommendsUp: Bool {
-    findings.contains {
+  /// Whether the plan could explain a broken finding, or check its advice to run `up`.
+  package var needsPlan: Bool {
+    causes.contains {
       $0.severity == .broken
-        && $0.premises.values.contains { $0 == .upRepairs || $0 == .upInstalls }
+        && ($0.premises.values.contains { $0 == .upRepairs || $0 == .upInstalls }
+          || !path(of: $0).isEmpty)
     }
   }
 
@@ -68,7 +46,7 @@ extension Evidence {
     let host: HostEvidence? = hosts.first { $0.name == finding.host }
     switch premise {
     case .upRepairs, .upInstalls:
-      guard finding.severity == .broken else { return .plausible }
+      guard finding.severity == .broken, !finding.hasDifferences else { return .plausible }
       if premise == .upRepairs, unrepaired.contains(finding.host) {
         return .refuted(why: "the last `up` has not repaired it")
       }

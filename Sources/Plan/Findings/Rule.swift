@@ -34,15 +34,15 @@ extension Evidence {
       EtcdAlarm.self, EtcdFull.self, EtcdMembers.self, SnapshotFailed.self, ServiceStarting.self,
       ServerDown.self, APIUnreachable.self, ServiceDown.self, PermissionsMissing.self,
       NodeCannotReachAPI.self, TokenKeyChanged.self,
-      LeaderMissing.self, ControllerIdle.self, KernelSetting.self, ConntrackFull.self,
+      LeaderMissing.self, ControllerIdle.self, SpecDiffers.self, ConntrackFull.self,
       EKSAuthorityOutdated.self, NodeNotJoined.self, RemovedHostRuns.self,
       NodeMissing.self, NodeUninitialized.self, AgentDown.self, NodeNotReady.self,
       NodePressure.self,
-      NetworkUnavailable.self, RulesMissing.self, RouteDiverted.self, ProxyUnsynced.self,
+      NetworkUnavailable.self, RouteDiverted.self, ProxyUnsynced.self,
       KubeletUnreachable.self,
       SandboxFails.self, PodsNotStarted.self, SystemPodDown.self, PodsStuck.self,
       PodsNotEnding.self, PodNotSandboxed.self, NodeCordoned.self, WebhookDown.self,
-      PodsRejected.self, ServiceNetworkDeleted.self, AddonMissing.self, AddonDown.self,
+      PodsRejected.self, ServiceNetworkDeleted.self, AddonDown.self,
       ExtensionDown.self, TrafficFails.self,
       ChecksFail.self, VolumeLost.self, OffsiteLate.self, PolicyUnenforced.self,
       NamespaceStuck.self, NodeStuck.self,
@@ -59,7 +59,7 @@ extension Evidence {
   }
 
   /// The findings about broken parts, then advice, without the consequences of earlier findings.
-  private var causes: [Finding] {
+  var causes: [Finding] {
     var shown: [Finding] = []
     var broken = Set<Subsystem>()
     func mark(_ part: Subsystem) {

@@ -37,7 +37,11 @@ package struct StatusOperation: Sendable {
       evidence.leftovers = await session.leftovers(withHosts: true)
     }
     if evidence.api.value != nil {
-      evidence.maintenance = try? await MaintenanceEvidence.read(in: session)
+      do { evidence.maintenance = try await MaintenanceEvidence.read(in: session) } catch let
+        failure as Failure
+      {
+        evidence.unchecked.append("the unattended service (\(failure.why ?? failure.what))")
+      }
     }
     // A run that is in progress changes the plan.
     if evidence.activity == .idle { try await reader().addPlan(to: &evidence) }

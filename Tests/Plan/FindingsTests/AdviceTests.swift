@@ -32,7 +32,7 @@ struct AdviceTests {
   {
     var fixture = ClusterFixture()
     fixture.say("b", "unit kubelet.service failed unknown")
-    #expect(fixture.evidence.recommendsUp)
+    #expect(fixture.evidence.needsPlan)
     fixture.evidence.planned = PlannedChanges(hosts: hosts, skipped: [], hasObjects: hasObjects)
     #expect(Self.recommendsUp(try #require(fixture.findings.first)) == helps)
   }
@@ -125,7 +125,7 @@ struct AdviceTests {
   @Test func aFullDiskIsSearchedFromItsRoot() {
     var fixture = ClusterFixture()
     fixture.say("b", "disk /var/lib/kubelet 7 rw 4096 1000000 0 0 0\nroot 7 /var")
-    #expect(fixture.findings.text.contains("du -x -m -d 3 /var |"))
+    #expect(fixture.findings.text.contains("find /var -xdev -type f"))
   }
 
   @Test func aStoppedProcessComesFirst() {

@@ -45,9 +45,9 @@ struct ContextTests {
     var fixture = ClusterFixture()
     faultCase.injectFault(&fixture)
     fixture.evidence.unrepaired = ["a", "b", "c", nil]
-    let undone = [ServiceMissing.name, AddonMissing.name, EtcdAlarm.name]
     for finding in fixture.findings
-    where finding.severity == .broken && !undone.contains(finding.rule) {
+    where finding.severity == .broken && !finding.isUnfinishedWork && finding.rule != EtcdAlarm.name
+    {
       #expect(finding.remedies.first?.hasPrefix("run `kubewright up`") == false)
     }
   }

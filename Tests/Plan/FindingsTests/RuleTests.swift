@@ -123,7 +123,7 @@ struct RuleTests {
       $0["b"].node?.isReady = false
     },
     Case(
-      "kernel-setting b",
+      "differs-from-spec b",
       b: "sysctl net/ipv4/ip_forward 0\nsysctl net/ipv6/conf/all/forwarding 0"
     ),
     Case(
@@ -266,7 +266,7 @@ struct RuleTests {
     Case("removed-host-runs?") { $0.evidence.returnedHosts = [ReturnedHost("d", .blocked)] },
     Case("removed-host-runs") { $0.evidence.returnedHosts = [ReturnedHost("d", .forgotten)] },
     Case("node-not-ready b") { $0["b"].node?.isReady = false },
-    Case("network-rules-missing b", b: "network FORWARD lacks a rule"),
+    Case("differs-from-spec b", b: "network FORWARD lacks a rule"),
     Case("proxy-unsynced b") { $0["b"].serviceRules = .pending },
     Case("service-starting b?") {
       $0.say("b", "young kube-proxy.service")
@@ -286,7 +286,7 @@ struct RuleTests {
     Case("webhook-down?") {
       $0.api?.deadWebhooks = hooks("Fail", "shop.example") + hooks("Ignore", "")
     },
-    Case("addon-missing") { $0.api?.missingObjects = ["service/kube-dns"] },
+    Case("differs-from-spec") { $0.api?.missingObjects = ["service/kube-dns"] },
     Case("api-service-down") {
       $0.api?.deadExtensions = [APIEvidence.Extension(ObjectView(object("Available", "False")))]
         .compactMap(

@@ -9,6 +9,8 @@ package import Values
 package struct HostSample: Sendable {
   enum Reply: String, Sendable {
     case ok, unknown, missing, refused, silent, failing, crashing
+    /// The name of the server has no address.
+    case unresolved
     /// The unit began starting a moment ago, or its start is queued.
     case starting
     /// The process has been running for a long time without reporting that it is ready.
@@ -69,7 +71,9 @@ package struct HostSample: Sendable {
   private(set) var youngUnits: Set<String> = []
   private(set) var drift: Drift = Drift()
   private(set) var probes: HostProbes = HostProbes()
-  private(set) var link: (server: String, reply: Reply)?
+  private(set) var link: (server: String, reply: Reply, error: String)?
+  /// The errors of the health checks, by unit.
+  private(set) var errors: [String: String] = [:]
   /// A route or a rule that is missing.
   private(set) var networkGap: String?
   private(set) var expiredCertificates: [String] = []
@@ -119,7 +123,11 @@ package struct HostSample: Sendable {
       divertedRoutes.append((address, words.dropFirst().joined(separator: " ")))
     case ("root", 2): roots[words[0]] = words[1]
     case ("young", 1): youngUnits.insert(words[0])
-    case ("link", 2): link = (words[0], Reply(rawValue: words[1]) ?? .unknown)
+    case ("link", 2...):
+      link = (
+        words[0], Reply(rawValue: words[1]) ?? .unknown, words.dropFirst(2).joined(separator: " ")
+      )
+    case ("said", 2...): errors[words[0]] = words.dropFirst().joined(separator: " ")
     case ("network", _): networkGap = words.joined(separator: " ")
     case ("token-key", 2): tokenKey = Digest(hex: words[0])
     case ("written", 1): etcdAge = numbers.first.map { max(0, time - $0) }

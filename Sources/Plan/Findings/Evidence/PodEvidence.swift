@@ -93,6 +93,8 @@ package struct TrafficProbe: Sendable {
   let host: String?
   let works: Bool
   let address: IPAddress?
+  /// What the host has said about a failure.
+  package var error: String = ""
 
   package init(
     from source: String,

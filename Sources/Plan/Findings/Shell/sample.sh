@@ -2,15 +2,18 @@
 # SPDX-License-Identifier: Apache-2.0
 # Prints the state of a host, a line for each fact. It only reads, and works with a full disk.
 
-# answer COMMAND...: prints the command's word, `silent`, `refused`, or `unknown` without the tools.
+# answer COMMAND...: prints `ok`, `silent`, `refused`, `failing` for the exit code 3, or `unknown` without the tools.
+# The first line of an error follows that word.
 answer() {
-  said=$(timeout "$limit" "$@" 2>/dev/null </dev/null)
+  said=$(LC_ALL=C timeout "$limit" "$@" 2>&1 >/dev/null </dev/null)
   case $? in
-    0) echo "${said:-ok}" ;;
-    124 | 143) echo silent ;;
-    1) echo refused ;;
-    *) echo unknown ;;
+    0) echo ok; return ;;
+    124 | 143) word=silent said="no answer within $limit s" ;;
+    1) word=refused ;;
+    3) word=failing ;;
+    *) word=unknown ;;
   esac
+  printf '%s %s\n' $word "$(echo "$said" | sed -E -e 's/^(bash|[0-9]+): (line [0-9]+: )?//' -e 1q | cut -c 1-300)"
 }
 
 # health PORT [ADDRESS]: a port with TLS rejects this request, which is an answer too.
@@ -18,8 +21,8 @@ health() {
   # shellcheck disable=SC2016 # bash expands it
   answer bash -c 'exec 3<>"/dev/tcp/$1/$0" || exit 1
     printf "GET /healthz HTTP/1.0\r\n\r\n" >&3
-    read -r _ code _ <&3
-    case $code in 5??) echo failing ;; esac' "$1" "${2:-127.0.0.1}"
+    read -r _ code text <&3
+    case $code in 5??) echo "/healthz answers with HTTP $code ${text%?}" >&2; exit 3 ;; esac' "$1" "${2:-127.0.0.1}"
 }
 
 # proxy_health: asks kube-proxy, which listens at the node's address in a cloud. An IPv6 address has brackets.
@@ -80,6 +83,7 @@ service() {
     active:?:containerd) reply=$(answer sh -c 'exec ctr version >/dev/null') ;;
     active:?:docker) reply=$(answer sh -c 'exec docker version >/dev/null') ;;
   esac
+  case $reply in *' '*) printf 'said %s %s\n' "$1" "${reply#* }" && reply=${reply%% *} ;; esac
   # A closed port alone proves nothing: the spec may have moved it. A kubelet may answer before each crash.
   case $reply:$restarts:$1 in
     refused:0:* | ok:[01]:*) ;;
@@ -146,9 +150,18 @@ disks() {
 api_link() {
   server=$(sed -n 's|^ *server: "https://\(.*\)"$|\1|p' /etc/kubernetes/kubelet.conf 2>/dev/null)
   [ -n "$server" ] || return 0
+  name=$(echo "${server%:*}" | tr -d '[]')
   # shellcheck disable=SC2016 # bash expands it
-  printf 'link %s %s\n' "$server" \
-    "$(answer bash -c 'exec 3<>"/dev/tcp/$0/$1"' "$(echo "${server%:*}" | tr -d '[]')" "${server##*:}")"
+  reply=$(answer bash -c 'exec 3<>"/dev/tcp/$1/$2"' bash "$name" "${server##*:}")
+  case $reply:$name in
+    ok:* | unknown*) ;;
+    *)
+      # The exit code 2 means that the name is unknown. Names have no colon, and more than digits.
+      case $name in *:*) ;; *[!0-9.]*) timeout "$limit" getent ahosts "$name" >/dev/null 2>&1 ;; esac
+      case $? in 2 | 124) reply="unresolved ${reply#* }" ;; esac
+      ;;
+  esac
+  printf 'link %s %s\n' "$server" "$reply"
 }
 
 # network: asks the script that has set the routes and the rules whether they are still there.

@@ -86,27 +86,23 @@ extension EvidenceReader {
     for (index, found) in zip(silent, renews) { evidence.hosts[index].renewsLease = found }
   }
 
-  /// Adds the changes that `up` would make, if a finding recommends `up`.
+  /// Adds the changes that `up` would make, if they could explain or repair what is broken.
   package func addPlan(to evidence: inout Evidence) async throws {
-    guard evidence.recommendsUp, stateReader.cluster.kubernetes.version != .unspecified else {
-      return
-    }
+    guard evidence.needsPlan, stateReader.cluster.kubernetes.version != .unspecified else { return }
+    let what: String = "differences from the spec"
     guard !evidence.hosts.contains(where: { $0.sample?.hangs == true }) else {
-      return evidence.unchecked.append("whether `kubewright up` would help (a file system hangs)")
+      return evidence.unchecked.append("\(what) (a file system hangs)")
     }
-    let answer: Response<ClusterPlan> = try await Response(within: limit * 8) {
-      try await stateReader.silenced.plan()
+    let answer: Response<PlannedChanges> = try await Response(within: limit * 8) {
+      try PlannedChanges(
+        try await stateReader.silenced.observer(for: .up).observe(),
+        stateReader.state
+      )
     }
-    guard let plan = answer.value else {
-      let why: Substring = (answer.error ?? "").prefix { $0 != "\n" }
-      return evidence.unchecked.append("whether `kubewright up` would help (\(why))")
+    evidence.planned = answer.value
+    if let why = answer.error {
+      evidence.unchecked.append("\(what) (\(why.prefix { $0 != "\n" }))")
     }
-    evidence.planned = PlannedChanges(
-      hosts: plan.stages.flatMap(\.hosts).filter { !$0.changes.isEmpty }.map(\.host),
-      skipped: plan.skippedHosts,
-      // A later plan may repair what this one cannot read yet.
-      hasObjects: plan.stages.contains { !$0.objects.isEmpty } || plan.next != .done
-    )
   }
 
   /// Reads the logs that the findings so far refer to, and recent changes on the suspect hosts.

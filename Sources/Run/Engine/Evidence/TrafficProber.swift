@@ -62,9 +62,16 @@ struct TrafficProber: Sendable {
       result.unchecked.append("DNS, because \(why)")
     }
     // Skip switches: their source address is that of a link, to which pods may have no route.
-    let sources: [HostEvidence] = ready.filter { host in
-      host.facts.map { $0.hiddenAddresses?.contains(host.spec.nodeIP) != true } == true
+    var reasons: [String: String] = [:]
+    for host in ready {
+      guard let facts = host.facts ?? host.recordedFacts else {
+        reasons[host.name] = "its addresses are unknown"
+        continue
+      }
+      guard facts.hiddenAddresses?.contains(host.spec.nodeIP) == true else { continue }
+      reasons[host.name] = "its connections do not come from its nodeIP"
     }
+    let sources: [HostEvidence] = ready.filter { reasons[$0.name] == nil }
     let pods: [String: [HostSample.Sandbox]] = Dictionary(
       sources.map { host in
         let free: [HostSample.Sandbox] = (host.sample?.sandboxes ?? []).filter {
@@ -75,9 +82,14 @@ struct TrafficProber: Sendable {
       }
     ) { $1 }
     let names: [String] = sources.map(\.name)
-    let common: [Target] = try await targets(in: cluster.network, on: names, withDNS: triesDNS)
+    let dnsPods: [Target] = triesDNS ? try await dnsPods(on: names) : []
+    let common: [String: [Target]] = Dictionary(
+      sources.map {
+        ($0.name, dnsPods + Self.services(of: $0.spec, cluster.network, withDNS: triesDNS))
+      }
+    ) { $1 }
     let attempts: [String: [Attempt]] = Self.attempts(from: names, pods, common, cluster.network)
-    let answers: [String: Set<Substring>] = try await fleet.each(of: names) { member in
+    let outcomes: Fleet.Outcomes<Set<Substring>> = try await fleet.each(of: names) { member in
       let name: String = member.spec.name
       let script: String = Self.script(
         attempts[name] ?? [],
@@ -85,31 +97,29 @@ struct TrafficProber: Sendable {
         cluster.network.dnsDomain
       )
       return Set(try await member.output(of: script).split(separator: "\n"))
-    }.compactMapValues { try? $0.get() }
-    for name in names { result.probes += Self.probes(from: name, attempts[name] ?? [], answers) }
-    let tried: Set<String> = Set(result.probes.map(\.source))
-    let gaps: [(what: String, hosts: [String])] = [
-      (
-        "a switch, or a host that cannot run the probe",
-        ready.map(\.name).filter { !tried.contains($0) }
-      ),
-      (
-        "no pod there is exempt from network policies",
-        sources.filter { $0.sample?.sandboxes.isEmpty == false && pods[$0.name]?.isEmpty == true }
-          .map(\.name)
-      ),
-    ]
-    result.unchecked += gaps.filter { !$0.hosts.isEmpty }.map {
-      "pod traffic from \(NameList.of($0.hosts)) (\($0.what))"
+    }
+    let answers: [String: Set<Substring>] = outcomes.compactMapValues { try? $0.get() }
+    for host in sources {
+      result.probes += Self.probes(from: host.name, attempts[host.name] ?? [], answers)
+      if case .failure(let failure) = outcomes[host.name] {
+        reasons[host.name] = failure.cause
+      } else if let line = answers[host.name]?.first(where: { $0.hasPrefix("lacks ") }) {
+        reasons[host.name] = "the host \(line.prefix(40))"
+      } else if host.sample?.sandboxes.isEmpty == false, pods[host.name]?.isEmpty == true {
+        reasons[host.name] = "no pod there is exempt from network policies"
+      }
+    }
+    result.unchecked += Dictionary(grouping: reasons, by: \.value).sorted { $0.key < $1.key }.map {
+      "pod traffic from \(NameList.of($0.value.map(\.key).sorted())) (\($0.key))"
     }
     return result
   }
 
-  /// Returns the connections to try from each worker: `common`, and a pod on the next two workers.
+  /// Returns the connections to try from each worker: its `common` ones, and a pod on the next two workers.
   private static func attempts(
     from names: [String],
     _ pods: [String: [HostSample.Sandbox]],
-    _ common: [Target],
+    _ common: [String: [Target]],
     _ network: NetworkSpec
   ) -> [String: [Attempt]] {
     var all: [String: [Attempt]] = [:]
@@ -130,7 +140,7 @@ struct TrafficProber: Sendable {
         )
       }
       let origins: [[Int]] = [[0], (pods[name] ?? []).map(\.process)].filter { !$0.isEmpty }
-      all[name] = (common + peers).flatMap { target in
+      all[name] = (common[name, default: []] + peers).flatMap { target in
         target.kinds.flatMap { kind in origins.map { (target, kind, $0) } }
       }
     }
@@ -174,24 +184,33 @@ struct TrafficProber: Sendable {
         target.process.map {
           answers[target.host ?? ""]?.contains("running \($0)") != true
         } ?? false
-      let fails: Bool = numbers.contains { own.contains("\($0) fails") }
-      guard fails ? !hasEnded : numbers.contains(where: { own.contains("\($0) works") }) else {
+      let failures: [Substring] = numbers.compactMap { number in
+        own.first { $0.hasPrefix("\(number) fails") }?.trimmingPrefix("\(number) fails")
+      }
+      let works: Bool = failures.isEmpty
+      guard works ? numbers.contains(where: { own.contains("\($0) works") }) : !hasEnded else {
         return nil
       }
-      return TrafficProbe(from: name, to: title, on: target.host, at: target.address, works: !fails)
+      var probe = TrafficProbe(
+        from: name,
+        to: title,
+        on: target.host,
+        at: target.address,
+        works: works
+      )
+      probe.error = String(failures.first?.dropFirst().prefix(200) ?? "")
+      return probe
     }
   }
 
-  private func targets(in network: NetworkSpec, on hosts: [String], withDNS: Bool) async throws
-    -> [Target]
-  {
-    let path: String = "/api/v1/namespaces/kube-system"
-    async let service: JSONValue? = withDNS ? api.get("\(path)/services/kube-dns") : nil
-    let endpoints: JSONValue? = withDNS ? try await api.get("\(path)/endpoints/kube-dns") : nil
+  private func dnsPods(on hosts: [String]) async throws -> [Target] {
+    let endpoints: JSONValue? = try await api.get(
+      "/api/v1/namespaces/kube-system/endpoints/kube-dns"
+    )
     let ready: [JSONValue] = (endpoints?["subsets"]?.array ?? []).flatMap {
       $0["addresses"]?.array ?? []
     }
-    let pods: [Target] = ready.prefix(4).compactMap { pod in
+    return ready.prefix(4).compactMap { pod in
       guard let address = pod["ip"]?.string.flatMap(IPAddress.init),
         let host = pod["nodeName"]?.string, hosts.contains(host)
       else { return nil }
@@ -203,16 +222,28 @@ struct TrafficProber: Sendable {
         host: host
       )
     }
-    guard network.proxyMode != .none else { return pods }
-    let dns: IPAddress? = try await service.map(ServiceView.init)?.clusterIP.flatMap(IPAddress.init)
-    let services: [(name: String, address: IPAddress?, port: Int, kinds: [Target.Kind])] = [
-      ("kubernetes", network.apiServiceAddress, 443, [.tcp]), ("kube-dns", dns, 53, [.tcp, .dns]),
+  }
+
+  /// Returns the addresses that the host's kubelet gives to pods, whichever the Services now have.
+  private static func services(of host: HostSpec, _ network: NetworkSpec, withDNS: Bool) -> [Target]
+  {
+    guard network.proxyMode != .none else { return [] }
+    let api: IPAddress = network.apiServiceAddress
+    let chosen: String? =
+      host.kubelet.flags["cluster-dns"]?.last.map { String($0.prefix { $0 != "," }) }
+      ?? host.kubelet.config["clusterDNS"]?[0]?.string
+    let dns: IPAddress = chosen.flatMap(IPAddress.init) ?? network.dnsServiceAddress
+    return [
+      Target(kinds: [.tcp], address: api, port: 443, title: "the service kubernetes at \(api)")
     ]
-    return pods
-      + services.compactMap { name, address, port, kinds in
-        address.map {
-          Target(kinds: kinds, address: $0, port: port, title: "the service \(name) at \($0)")
-        }
-      }
+      + (withDNS
+        ? [
+          Target(
+            kinds: [.tcp, .dns],
+            address: dns,
+            port: 53,
+            title: "the pods' DNS server at \(dns)"
+          )
+        ] : [])
   }
 }

@@ -22,12 +22,12 @@ extension StateDirectory {
     }
   }
 
-  /// Whether an `up` finished its changes in the last ten minutes, but did not pass its checks.
+  /// Whether an `up` finished its changes and failed its checks in the last ten minutes.
   ///
   /// After more time, a fault may be a new one that another `up` would repair.
   package var hasJustFailedChecks: Bool {
-    let journal = try? FileManager.default.attributesOfItem(atPath: path + "/journal.jsonl")
-    guard let end = journal?[.modificationDate] as? Date, let record = try? read() else {
+    let checks = try? FileManager.default.attributesOfItem(atPath: "\(path)/\(Self.checksName)")
+    guard let end = checks?[.modificationDate] as? Date, let record = try? read() else {
       return false
     }
     return record.hasPendingChecks && record.unfinishedRun == nil && end.timeIntervalSinceNow > -600

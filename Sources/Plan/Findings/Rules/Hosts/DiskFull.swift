@@ -7,7 +7,11 @@ enum DiskFull: HostRule {
   static let name = "disk-full"
 
   static func remedy(below root: String, isInodes: Bool = false) -> String {
-    let search = "du -x \(isInodes ? "--inodes" : "-m") -d 3 \(Shell.quote(root)) | sort -n | tail"
+    let search: String =
+      (isInodes
+        ? "du -x --inodes -d 3 \(Shell.quote(root))"
+        : "find \(Shell.quote(root)) -xdev -type f -size +1024k -exec du -m {} +")
+      + " | sort -n | tail"
     return "enlarge it, or delete files that you do not need; begin with `\(search)`"
   }
 

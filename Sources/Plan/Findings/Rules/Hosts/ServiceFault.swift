@@ -9,6 +9,7 @@ extension HostEvidence {
       guard let unit = sample?.units[service.unit] else { return nil }
       let binary = service.binary
       let subject = Subsystem.service(binary: service.binary, name)
+      let said: [String] = [sample?.errors[service.unit]].compactMap(\.self)
       let logs = Remedies.log(of: service.unit, on: name)
       let restart = Remedies.restart(service.unit)
       let repair = Remedies.up + ", which restores its files and starts it"
@@ -19,6 +20,7 @@ extension HostEvidence {
           .broken,
           subject,
           "\(binary) runs, but does not answer",
+          evidence: said,
           remedies: [restart]
         )
       case ("active", .failing):
@@ -26,6 +28,7 @@ extension HostEvidence {
           .broken,
           subject,
           "\(binary) fails its health check",
+          evidence: said,
           log: service.unit,
           remedies: [logs, restart]
         )

@@ -10,16 +10,21 @@ enum NodeCannotReachAPI: HostRule {
     -> [Finding]
   {
     guard evidence.api.value != nil, let link = sample.link,
-      [.silent, .refused].contains(link.reply)
+      [.silent, .refused, .unresolved].contains(link.reply)
     else { return [] }
     let isEndpoint = evidence.cluster.controlPlane.endpoint?.description == link.server
     return [
       Finding(
         .broken,
         .link(host.name),
-        "does not reach the API at \(link.server)",
+        link.reply == .unresolved
+          ? "cannot resolve the name of the API, \(link.server)"
+          : "does not reach the API at \(link.server)",
+        evidence: [link.error],
         remedies: [
-          "check the name, the firewalls and any load balancer in between",
+          link.reply == .unresolved
+            ? "add the name to DNS, or to system.hostAliases in the spec, and \(Remedies.up)"
+            : "check the firewalls on both hosts, and any load balancer in between",
           "if the API has moved, " + (isEndpoint ? "correct controlPlane.endpoint and " : "")
             + Remedies.up,
         ]

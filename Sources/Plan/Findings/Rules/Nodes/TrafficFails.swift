@@ -24,7 +24,7 @@ enum TrafficFails: Rule {
           .broken,
           subject,
           what,
-          evidence: notes,
+          evidence: same.map(\.error).distinct.prefix(2) + notes,
           repair: host == nil ? Remedies.up + ", which restores services and their rules" : nil,
           remedies: [
             "check the routes, and the firewalls on and between the hosts",
