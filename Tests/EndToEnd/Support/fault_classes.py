@@ -99,6 +99,55 @@ def api_object(rng, lab):
     return Fault(title, None, inject, "create -f -", [name.split(":")[-1] for name in names], objects=saved)
 
 
+def own_resource(rng, lab):
+    """Changes or removes something that the host's manifest lists."""
+    host = rng.choice(MOSTLY_WORKERS)
+    listed = [line.split()[0] for line in lab.on(host, "cat /var/lib/kubewright/manifest").splitlines() if line]
+    # Kernel settings outside `net` are those of this machine.
+    kinds = ("file:", "binary:", "unit:", "image:", "sysctl:net.")
+    kind, name = rng.choice(sorted(entry for entry in listed if entry.startswith(kinds) and "%" not in entry)).split(":", 1)
+    quoted = shlex.quote(name)
+    restart = f"systemctl daemon-reload; for unit in {SERVICES}; do systemctl try-restart --no-block $unit; done"
+    ways = {
+        "file": {"remove": f"rm {quoted}; {restart}", "change": f"sed -i 'y/123/456/' {quoted}; {restart}"},
+        "binary": {"remove": f"rm {quoted}; {restart}", "change": f"rm {quoted}; cp /bin/false {quoted}; {restart}"},
+        "unit": {"stop": f"systemctl disable --now {quoted}"},
+        "image": {"remove": f"ctr -n k8s.io images rm {quoted}"},
+        "sysctl": {"change": f"sysctl -w {quoted}=0"},
+    }[kind]
+    verb = rng.choice(sorted(ways))
+    return Fault(f"{verb} the {kind} {name}", host, ways[verb], ":", [name.split("/")[-1]], has_aftermath=True)
+
+
+def own_object(rng, lab):
+    """Removes one of Kubewright's objects, or makes it again with other values."""
+    kinds = "clusterrolebindings,clusterroles,serviceaccounts,configmaps,services,deployments"
+    items = json.loads(lab.kubectl(f"get {kinds} -n kube-system -l applyset.kubernetes.io/part-of -o json").stdout)["items"]
+    item = rng.choice(sorted(items, key=lambda item: (item["kind"], item["metadata"]["name"])))
+    kind, name = item["kind"].lower(), item["metadata"]["name"]
+    if rng.random() < 0.3:
+        return Fault(f"delete {kind} {name}", None, f"delete {kind} {name} -n kube-system", "version", [name], has_aftermath=True)
+    item["metadata"] = {key: value for key, value in item["metadata"].items() if key in ("name", "namespace")}
+    spec = item.get("spec", {})
+    if kind == "service":
+        spec["clusterIP"] = spec["clusterIPs"] = None
+    elif kind == "deployment":
+        spec["template"]["spec"]["containers"][0]["args"] = ["--unknown"]
+    item |= {key: None for key in ("rules", "subjects", "data") if key in item}
+    title = f"make {kind} {name} again with other values"
+    return Fault(title, None, "replace --force -f -", "version", [name], objects=json.dumps(item), has_aftermath=True)
+
+
+def connection(rng, lab):
+    """Cuts the connections from one role to a port of another, at either end."""
+    sources, targets, port = rng.choice([(WORKERS, HOSTS[:1], 6443), (HOSTS[:1], WORKERS, 10250)])
+    at_source = rng.random() < 0.5
+    host = rng.choice(sources if at_source else targets)
+    peers = ",".join(f"{lab.network}.1{name[-1]}" for name in (targets if at_source else sources))
+    match = f"{'OUTPUT -d' if at_source else 'INPUT -s'} {peers} -p tcp --dport {port} -j {rng.choice(['DROP', 'REJECT'])}"
+    return Fault(f"cut {match}", host, f"iptables -w -I {match}", f"iptables -w -D {match}")
+
+
 def destination(rng, lab):
     """Returns a network, and whether the cluster does not use it."""
     subnets = lab.kubectl("get nodes -o jsonpath={.items[*].spec.podCIDR}").stdout.split()
@@ -185,3 +234,4 @@ def freeze(rng, lab):
 
 
 CLASSES = [file, file, file, api_object, api_object, route, rule, packet_filter, unmount, fill_disk, freeze]
+CLASSES += [own_resource, own_resource, own_object, own_object, connection]
