@@ -11,6 +11,9 @@ import ssl
 import sys
 from collections.abc import Iterable
 from concurrent.futures import ThreadPoolExecutor
+from typing import Any
+
+Object = dict[str, Any]
 
 
 def hosts(count: int, settings: str = "0", files: str = "0") -> None:
@@ -50,7 +53,7 @@ def objects(count: int, value: str = "first") -> None:
             print(json.dumps({"apiVersion": "v1", "kind": "Namespace", "metadata": {"name": metadata["namespace"]}}))
         labels = {"app": metadata["name"]}
         pod = {"metadata": {"labels": labels}, "spec": {"containers": [{"name": "main", "image": "wide.invalid/main"}]}}
-        kinds = [
+        kinds: list[tuple[str, str, Object]] = [
             ("v1", "ConfigMap", {"data": {"settings": value * 100}}),
             ("v1", "Secret", {"stringData": {"password": value}}),
             ("rbac.authorization.k8s.io/v1", "Role", {"rules": [{"apiGroups": [""], "resources": ["pods"], "verbs": ["get"]}]}),
@@ -60,11 +63,11 @@ def objects(count: int, value: str = "first") -> None:
         print(json.dumps({"apiVersion": version, "kind": kind, "metadata": metadata, **content}))
 
 
-def post(pki: str, address: str, path: str, bodies: Iterable[dict]) -> None:
+def post(pki: str, address: str, path: str, bodies: Iterable[Object]) -> None:
     tls = ssl.create_default_context(cafile=f"{pki}/authorities/cluster.crt")
     tls.load_cert_chain(f"{pki}/certs/admin.crt", f"{pki}/keys/admin.key")
 
-    def send(part: list[dict]) -> None:
+    def send(part: list[Object]) -> None:
         server = http.client.HTTPSConnection(address, 6443, context=tls, timeout=120)
         for body in part:
             server.request("POST", path, json.dumps(body), {"Content-Type": "application/json"})

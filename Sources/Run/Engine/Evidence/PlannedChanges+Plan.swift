@@ -48,7 +48,7 @@ extension Difference {
   static func all(in plan: HostPlan, desired: [Resource]) -> [Self] {
     var readers: [ResourceID: Set<Use>] = [:]
     for case .unit(let unit) in desired {
-      let service: String = String(unit.name.prefix { $0 != "." })
+      let service = String(unit.name.prefix { $0 != "." })
       let isRuntime: Bool = RuntimeEngine.allCases.contains { $0.unit == unit.name }
       for id in unit.dependsOn + unit.follows + unit.otherFiles {
         readers[id, default: []].formUnion(
