@@ -192,7 +192,8 @@ package struct ObjectDryRun: Sendable {
     {
       return "a claim cannot shrink: request its current size, \(TerminalText.escape(size))"
     }
-    guard object.isFromUser else {
+    if !object.isFromUser, !object.groupKind.holdsOthersData, object.kind != "PersistentVolumeClaim"
+    {
       return "run `kubectl delete \(object.title)`, and then `kubewright up`"
     }
     let loss: String =
